@@ -244,6 +244,14 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
+    public void Disposed(TimeSpan time)
+    {
+        lock (_lock)
+        {
+            _work.DisposalTicks += time.Ticks;
+        }
+    }
+
     public void Retried()
     {
         lock (_lock)

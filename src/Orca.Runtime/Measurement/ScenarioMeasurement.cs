@@ -92,6 +92,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>The iterations in <see cref="Uncovered"/> that only failed by statuses after which the same endpoint succeeded.</summary>
     public long Retried;
 
+    /// <summary>The time in which users disposed the scopes of their iterations. Drones before 2.7 send none.</summary>
+    public long DisposalTicks;
+
     /// <summary>1 if a request went to the plan's target. Drones before 2.7 send neither this nor <see cref="OtherHost"/>.</summary>
     public long ReachedTarget;
 
@@ -139,7 +142,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Count(70, static set => ref set.Retried)
         .Highest(71, static set => ref set.ReachedTarget, 1)
         .Text(72, static set => ref set.OtherHost)
-        .Parts(73, static set => set.NamesInCode, inSeries: false);
+        .Parts(73, static set => set.NamesInCode, inSeries: false)
+        .Count(80, static set => ref set.DisposalTicks, SnapshotReader.MostTicks);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()

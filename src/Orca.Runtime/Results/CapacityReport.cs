@@ -89,6 +89,9 @@ public sealed record CapacityTrial(TrialKind Kind, decimal Rate)
     /// <summary>Gets the p99 in milliseconds, of active times if a condition names them; <see langword="null"/> if unknown.</summary>
     public double? P99 { get; init; }
 
+    /// <summary>Gets the p99 of a queue's deliveries in milliseconds; <see langword="null"/> if there were none.</summary>
+    public double? DeliveryP99 { get; init; }
+
     /// <summary>Gets the share of failed iterations, requests, or checks, whichever is highest, from 0 to 1.</summary>
     public double Failed { get; init; }
 

@@ -81,7 +81,10 @@ internal sealed partial class DroneRun
     private async Task<bool> ArmAsSpareAsync(ITestWorker worker, CancellationToken ct)
     {
         var document = Document;
-        LateStart late = new(document.CountMembersOf(Place.Index), membership.Clock.Now - document.StartTime!.Value, document.AllChanges);
+        LateStart late = new(document.CountMembersOf(Place.Index), membership.Clock.Now - document.StartTime!.Value, document.AllChanges)
+        {
+            Start = membership.Clock.GetTimestamp(document.StartTime.Value),
+        };
         if (await SetUpAsync(worker, late, ct) is { } problem)
         {
             await FailAsync(problem, ct);

@@ -27,6 +27,17 @@ public sealed class ExampleTests
     }
 
     [Theory]
+    [InlineData(1, "The target")]
+    [InlineData(6, "The run")]
+    public void Rate_BacklogWhileReportingIsBehind_DoesNotBlameTheTarget(int reportsEvery, string subject)
+    {
+        var report = new OracleRun(Shop(Load.Rate(12).For(seconds: 60), Queue, Home)) { ReportsEvery = reportsEvery }.Run();
+
+        Assert.Equal(reportsEvery > 1, report.Remarks.Any(remark => remark.Code == "reporting-behind"));
+        Assert.Matches($@"^{subject} finished 9\.\d+/s of the 12/s asked\.$", report.Sentence.Text);
+    }
+
+    [Theory]
     [InlineData(0, true)]
     [InlineData(1, false)]
     public void Rate_BacklogInCallsThatOrcaCannotSee_DoesNotBlameTheTarget(double warmUp, bool advises)

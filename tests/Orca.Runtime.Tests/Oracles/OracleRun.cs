@@ -45,6 +45,11 @@ internal sealed class OracleRun
     /// <summary>Gets what creates a scenario's test in place of its script, or null.</summary>
     public Func<Scenario, SimulatedTime, ILoadTest>? Tests { get; init; }
 
+    public IServiceProvider? Services { get; init; }
+
+    /// <summary>Gets for how many intervals each drone sends one snapshot.</summary>
+    public int ReportsEvery { get; init; } = 1;
+
     /// <summary>Gets what answers requests in place of the target, or null.</summary>
     public HttpMessageHandler? Transport { get; init; }
 
@@ -141,7 +146,8 @@ internal sealed class OracleRun
             }
 
             Disturb(drones, ledger, at.TotalSeconds);
-            drones.Where(drone => !drone.IsOver && at >= drone.SilentTo).ToList().ForEach(drone => ledger.Add(drone.Cut(at)));
+            var isDue = at.Ticks / plan.Interval.Ticks % ReportsEvery == 0;
+            drones.FindAll(drone => isDue && !drone.IsOver && at >= drone.SilentTo).ForEach(drone => ledger.Add(drone.Cut(at)));
             Closed.AddRange(ledger.CloseIntervals([.. drones.Where(drone => !drone.IsLost).Select(drone => drone.Key)], _time.Now - start));
             var isBroken = ledger.IsTargetUnreachable() || ledger.BrokenAbortingThresholds().Count > 0;
             var isDone = drones.TrueForAll(drone => drone.IsOver || drone.Engine.IsDone);
@@ -277,6 +283,7 @@ internal sealed class OracleRun
         var test = Tests?.Invoke(scenario, _time) ?? Scripted[^1];
         return new(scenario, test, NoParameters, NullLogger.Instance)
         {
+            Services = Services,
             StartsUsers = script.LogsIn,
             HttpSetUp = new HttpSetUp { Transport = () => Transport ?? Networks.ElementAtOrDefault(rank) ?? (HttpMessageHandler)Target },
         };

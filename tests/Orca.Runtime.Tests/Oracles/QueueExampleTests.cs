@@ -1,6 +1,7 @@
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Capacity;
+using Orca.Results.Trends;
 
 namespace Orca.Tests.Oracles;
 
@@ -114,7 +115,7 @@ public sealed class QueueExampleTests
     [Trait("Duration", "Slow")]
     public void Queue_TooManyOutstanding_IsUndecided()
     {
-        var report = new QueueRun(Having(Fate.Dropped, 0, int.MaxValue)) { Rate = 5_000, Length = 41 }.Run();
+        var report = new QueueRun(Having(Fate.Dropped, 0, int.MaxValue)) { Rate = 5_000, Length = 41, Wait = 60 }.Run();
 
         Assert.Equal(Verdict.Invalid, report.Verdict);
         Assert.Contains("More than 200,000 messages were outstanding", report.Sentence.ToString(), StringComparison.Ordinal);
@@ -169,6 +170,154 @@ public sealed class QueueExampleTests
 
         Assert.Equal((Verdict.Passed, dropsFrom < 500), (report.Verdict, report.Sentence.IsWarning));
         Assert.Contains(words, report.Sentence.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(35, 0.2, 0, 0, 35)]
+    [InlineData(35, 3, 0, 4, 35)]
+    [InlineData(1e6, 8, 0, 0, 50)]
+    [InlineData(1e6, 1, 5, 2, 50)]
+    public void Rate_WithABacklogOrOnlyADelay_IsWhatTheConsumersTook(double capacity, double delay, double jitter, int warmUp, int rate)
+    {
+        var queue = new SimulatedQueue { Capacity = capacity, Delay = delay, Jitter = jitter };
+
+        var report = new QueueRun(queue) { WarmUp = warmUp, Wait = 30, NewLeaderAt = 9, Limits = ["delivery.shipped.rate >= 45/s"] }.Run();
+
+        Assert.Equal(rate, report.Thresholds[0].Value!.Value, tolerance: 0.01);
+        Assert.Equal(rate < 45 ? Verdict.Failed : Verdict.Passed, report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(500, Verdict.Failed)]
+    [InlineData(400, Verdict.Passed)]
+    public void Queue_AllOrMostAreWithdrawn_FailsOrWarns(int refused, Verdict verdict)
+    {
+        var report = new QueueRun(Having(Fate.Refused, 0, refused)) { Limits = ["delivery.shipped.lost == 0"] }.Run();
+
+        Assert.Equal((verdict, "messages-withdrawn"), (report.Verdict, report.Sentence.Code));
+    }
+
+    [Theory]
+    [InlineData("lost == 0", Verdict.Passed)]
+    [InlineData("max <= 1s", Verdict.Failed)]
+    public void Queue_MessagesAreLate_WarnsAndFailsOnlyByAThreshold(string limit, Verdict verdict)
+    {
+        var report = new QueueRun(new() { Delay = 1.2 }) { Wait = 1, ListenFor = 12, Limits = [$"delivery.shipped.{limit}"] }.Run();
+
+        Assert.Equal((verdict, verdict == Verdict.Passed), (report.Verdict, report.Sentence.IsWarning));
+        Assert.Contains("0 lost, 500 late. Late messages took longer", report.Sentence.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(150, 500, "check-consumers")]
+    [InlineData(150, 400, "check-broker-log")]
+    [InlineData(498, 500, "check-broker-log")]
+    public void Queue_DeliveriesStopForGood_NamesTheConsumers(int from, int to, string advice)
+    {
+        var sentence = new QueueRun(Having(Fate.Dropped, from, to)).Run().Sentence;
+
+        Assert.Equal(advice, sentence.AdviceCode);
+        Assert.Equal(advice == "check-consumers", sentence.ToString().Contains("Deliveries stopped at 3.2s.", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Queue_BacklogOutlastsTheWait_NamesBothRates()
+    {
+        var queue = new SimulatedQueue { Capacity = 10 };
+
+        var report = new QueueRun(queue) { Rate = 20, Wait = 6 }.Run();
+
+        var waiting = queue.Log.Count(message => message.Delays is []);
+        Assert.Equal($"The consumers of 'shipped' handled 10/s of 20/s, and {waiting} messages were still waiting.", report.Sentence.Text);
+        Assert.Equal((Verdict.Failed, null), (report.Verdict, report.Queues!.Value[0].Drain));
+    }
+
+    [Theory]
+    [InlineData(6)]
+    [InlineData(30)]
+    public void Queue_BacklogAndRealLosses_DoesNotCallThoseWaiting(int wait)
+    {
+        var queue = new SimulatedQueue { Capacity = 10, Fates = number => number == 20 ? Fate.Dropped : default };
+
+        Assert.Equal("check-broker-log", new QueueRun(queue) { Rate = 20, Wait = wait }.Run().Sentence.AdviceCode);
+    }
+
+    [Theory]
+    [InlineData("errors < 1%", Verdict.Failed)]
+    [InlineData("delivery.shipped.lost < 50%", Verdict.Failed)]
+    [InlineData("delivery.shipped.lost < 99%", Verdict.Invalid)]
+    [Trait("Duration", "Slow")]
+    public void Queue_LossesExceedWhatOrcaTracks_KeepsThoseSoFar(string limit, Verdict verdict)
+    {
+        var queue = Having(Fate.Dropped, 0, int.MaxValue);
+
+        var report = new QueueRun(queue) { Rate = 20_000, Length = 14, Wait = 1, NewLeaderAt = 13, Limits = [limit] }.Run();
+
+        Assert.Equal(verdict, report.Verdict);
+        Assert.InRange(report.Queues!.Value[0].Lost, 179_000, 201_000);
+    }
+
+    [Fact]
+    public void Spare_ConsumesBeforeItHasSlots_MeasuresTheTrueDelays()
+    {
+        var report = new QueueRun(new()) { Receivers = 0, SpareAt = 2, SpareJoinsAt = 6 }.Run();
+
+        var queue = report.Queues!.Value[0];
+        Assert.Equal((Verdict.Passed, 500, 200), (report.Verdict, queue.Delivered, Math.Round(queue.Delay!.Min)));
+    }
+
+    [Theory]
+    [InlineData(0, Verdict.Invalid)]
+    [InlineData(10, Verdict.Failed)]
+    public void Spare_NeverGetsSlots_MakesOnlyLaterMessagesUnknown(int dropped, Verdict verdict)
+    {
+        var report = new QueueRun(Having(Fate.Dropped, 0, dropped)) { Receivers = 0, SpareAt = 7 }.Run();
+
+        Assert.Equal((verdict, dropped), (report.Verdict, report.Queues!.Value[0].Lost));
+        Assert.Equal(dropped == 0, report.Sentence.ToString().Contains("A spare drone", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void History_SomeNeverArrive_MarksTheHighPercentilesAsUncertain()
+    {
+        var figures = ReportFigures.List(new QueueRun(Having(Fate.Dropped, 0, 25)).Run()).Single(one => one.Kind == SubjectKind.Queue);
+
+        Assert.Equal(["p99_ms", "max_ms"], figures.Uncertain);
+        Assert.Equal((25, 0, 0), (figures.Find("lost"), figures.Find("late"), figures.Find("withdrawn")));
+    }
+
+    [Fact]
+    public void Trial_OfAQueue_ShowsTheDeliveries()
+    {
+        var run = new QueueRun(new());
+        Assert.True(TrialRules.Create(run.Plan, name: null, until: null).TryGet(out var rules, out _));
+
+        Assert.Matches(@"delivery\.shipped\.p99 200 ms", CapacityAnswer.Describe(rules.Judge(new(default, 50), run.Run()), rules));
+    }
+
+    [Fact]
+    public void Consumers_HaveARate_GetAWarning()
+    {
+        var run = new QueueRun(new());
+        var listeners = run.Plan.Scenarios[1] with { Load = [Load.Rate(2).For(seconds: 10)], MaxUsers = 30 };
+
+        Assert.Equal("consumers-multiply", run.Run(run.Plan with { Scenarios = run.Plan.Scenarios.SetItem(1, listeners) }).Sentence.Code);
+    }
+
+    [Fact]
+    public void Consumers_LoopUntilCanceledOnABusyMachine_AreToldToListen()
+    {
+        var report = new QueueRun(new()) { OwnDelay = 0.2, Listen = LoopAsync }.Run();
+
+        Assert.Equal((Verdict.Failed, "listen-with-poll"), (report.Verdict, report.Sentence.AdviceCode));
+
+        static async ValueTask LoopAsync(VirtualUser user, CancellationToken ct)
+        {
+            while (true)
+            {
+                await user.ThinkAsync(TimeSpan.FromSeconds(0.7));
+            }
+        }
     }
 
     private static SimulatedQueue Having(Fate fate, int from, int to) =>

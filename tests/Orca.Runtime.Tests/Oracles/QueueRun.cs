@@ -25,6 +25,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
     private readonly List<Drone> _drones = [];
     private readonly List<ReadOnlyMemory<byte>> _stored = [];
     private byte[]? _checkpoint;
+    private Drone? _spare;
 
     public int Drones { get; init; } = 1;
 
@@ -48,6 +49,17 @@ internal sealed class QueueRun(SimulatedQueue queue)
     public int? KillsDroneAt { get; init; }
 
     public bool ReplacesDrone { get; init; }
+
+    /// <summary>Gets when a spare drone sets up, which starts its consumer if that is no user.</summary>
+    public int? SpareAt { get; init; }
+
+    public int? SpareJoinsAt { get; init; }
+
+    /// <summary>Gets what a receiver does in its iteration.</summary>
+    public Func<VirtualUser, CancellationToken, ValueTask> Listen { get; init; } = (user, ct) => user.ListenAsync(ct);
+
+    /// <summary>Gets for how long the users of each drone are said to wait for a thread.</summary>
+    public double OwnDelay { get; init; }
 
     public int? NewLeaderAt { get; init; }
 
@@ -111,6 +123,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
                 Kill(plan, at);
             }
 
+            AdvanceSpare(plan, ledger, second);
             _drones.FindAll(drone => !drone.IsOver && !Skips()).ForEach(drone => Cut(drone, at));
             if (second == NewLeaderAt && LosesStore)
             {
@@ -134,6 +147,37 @@ internal sealed class QueueRun(SimulatedQueue queue)
         return ledger.Complete(new() { EndTime = queue.Time.GetUtcNow(), RunTime = plan.Duration, WithoutPredecessors = successors });
 
         static ReadOnlyMemory<byte> Encode(RunInterval interval) => StoredResults.Encode(interval);
+    }
+
+    private void AdvanceSpare(RunPlan plan, RunLedger ledger, int second)
+    {
+        var at = TimeSpan.FromSeconds(second);
+        var none = new Share(0, default, SlotSet.Create(SlotSet.ForRank(0, Drones).Total, []));
+        if (second == SpareAt)
+        {
+            _spare = SetUpDrone(plan, none, new(1, at, []) { Start = Start.Ticks });
+            Note(RunEventKind.Phase, "spare-prepares");
+        }
+
+        if (second == SpareJoinsAt)
+        {
+            Begin(_spare!, none);
+            Note(RunEventKind.DroneJoined, "drone-replaced");
+        }
+
+        void Note(RunEventKind kind, string code) =>
+            ledger.Note(new(kind, queue.Time.GetUtcNow(), code) { Code = code, Drone = _spare!.Key.Drone, RunTime = at });
+    }
+
+    private DroneHealth MeasureHealth(int precision, TimeSpan elapsed)
+    {
+        var health = new DroneHealth { SchedulingDelay = new(precision) };
+        while (OwnDelay > 0 && health.SchedulingDelay.Count < elapsed / DroneHealthProbe.Period)
+        {
+            health.SchedulingDelay.Record((long)(OwnDelay * 1e9));
+        }
+
+        return health;
     }
 
     private void Confirm(RunLedger ledger)
@@ -181,7 +225,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
         drone.TearDown ??= drone.Engine.Completion.IsCompleted ? drone.Engine.TearDownAsync(default) : null;
         drone.IsOver = drone.TearDown?.IsCompleted == true;
         var header = new SnapshotHeader(drone.Key.Drone, drone.Key.Life, 0, (long)at.TotalSeconds, at, drone.IsOver);
-        var measured = drone.Recorder.Cut(header, new() { SchedulingDelay = new(drone.Recorder.Precision) });
+        var measured = drone.Recorder.Cut(header, MeasureHealth(drone.Recorder.Precision, at));
         var bytes = SnapshotCodec.Encode(measured with { Queues = drone.Engine.Queues?.Cut(drone.IsOver) });
         LargestSnapshot = Math.Max(LargestSnapshot, bytes.Length);
         Assert.True(SnapshotCodec.Decode(bytes).TryGet(out var snapshot, out _));
@@ -192,11 +236,20 @@ internal sealed class QueueRun(SimulatedQueue queue)
         }
     }
 
-    private void StartDrone(RunPlan plan, Share share)
+    private void StartDrone(RunPlan plan, Share share) => Begin(SetUpDrone(plan, share, late: null), share);
+
+    private void Begin(Drone drone, Share share)
+    {
+        drone.Engine.ExtendLease(long.MaxValue);
+        drone.Engine.Start(share, Start.Ticks);
+        _drones.Add(drone);
+    }
+
+    private Drone SetUpDrone(RunPlan plan, Share share, LateStart? late)
     {
         var (number, meter) = (_drones.Count, new QueueInlet());
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
-        ILoadTest[] tests = [new Sender(queue, number, Start + plan.WarmUp), new Receiver(queue, number)];
+        ILoadTest[] tests = [new Sender(queue, number, Start + plan.WarmUp), new Receiver(queue, number, Listen)];
         var engine = new LoadEngine(new()
         {
             RunId = "run-1",
@@ -204,6 +257,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
             Tests = [.. plan.Scenarios.Zip(tests, Create)],
             Drone = new(number % Drones, Drones),
             Sender = MessageId.SenderOf($"d{number}", "life"),
+            Late = late,
             Recorder = recorder,
             Clock = queue.Time,
             Dispatcher = new DrivenDispatcher(queue.Time) { HasOneThread = true },
@@ -220,9 +274,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
             queue.Subscribe(engine, number, text => meter.Received(Encoding.UTF8.GetBytes(text)));
         }
 
-        engine.ExtendLease(long.MaxValue);
-        engine.Start(share, Start.Ticks);
-        _drones.Add(new(new($"d{number}", "life"), engine, recorder));
+        return new(new($"d{number}", "life"), engine, recorder);
 
         ScenarioTest Create(Scenario scenario, ILoadTest test) => new(scenario, test, new ConfigurationManager(), NullLogger.Instance)
         {
@@ -254,7 +306,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
         }
     }
 
-    private sealed class Receiver(SimulatedQueue queue, int drone) : ILoadTest
+    private sealed class Receiver(SimulatedQueue queue, int drone, Func<VirtualUser, CancellationToken, ValueTask> listen) : ILoadTest
     {
         public ValueTask StartUserAsync(VirtualUser user, CancellationToken ct)
         {
@@ -262,7 +314,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
             return default;
         }
 
-        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => user.ListenAsync(ct);
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => listen(user, ct);
 
         public ValueTask StopUserAsync(VirtualUser user, CancellationToken ct)
         {

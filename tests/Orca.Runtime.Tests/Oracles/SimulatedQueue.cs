@@ -62,7 +62,7 @@ internal sealed class SimulatedQueue(int seed = 1)
         }
 
         message.Delays.Add(Time.Now.TotalSeconds - message.SentAt);
-        take($$"""{"order":"{{stamp}}"}""");
+        take($$"""{"order":"{{stamp}}","correlation":"{{stamp}}"}""");
     }
 }
 

@@ -2,6 +2,7 @@
 #:package MassTransit.RabbitMQ@8.5.12
 #:package MQTTnet@5.2.0.1603
 #:package RabbitMQ.Client@7.2.2
+#:package StackExchange.Redis@3.4.35
 #:property PublishAot=false
 // Answers each order at once, and publishes its note later. The log says what became of each: rejected, accepted, published, or dropped.
 using System.Text;
@@ -16,7 +17,13 @@ var builder = WebApplication.CreateSlimBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
 var options = builder.Configuration;
 using var log = TextWriter.Synchronized(new StreamWriter(options["log"]!) { AutoFlush = true });
-var publish = await (options["client"] switch { "mqtt" => ConnectMqttAsync(), "transit" => ConnectBusAsync(), _ => ConnectRabbitAsync() });
+var publish = await (options["client"] switch
+{
+    "mqtt" => ConnectMqttAsync(),
+    "redis" => ConnectRedisAsync(),
+    "transit" => ConnectBusAsync(),
+    _ => ConnectRabbitAsync(),
+});
 var outbox = Channel.CreateUnbounded<(string Note, Task Due)>();
 var orders = 0;
 
@@ -88,6 +95,12 @@ async Task<Func<string, Task>> ConnectMqttAsync()
     var client = new MqttClientFactory().CreateMqttClient();
     await client.ConnectAsync(new MqttClientOptionsBuilder().WithTcpServer("127.0.0.1", options.GetValue<int>("mqtt")).Build());
     return note => client.PublishStringAsync("shipped", note, MqttQualityOfServiceLevel.AtLeastOnce);
+}
+
+async Task<Func<string, Task>> ConnectRedisAsync()
+{
+    var connection = await StackExchange.Redis.ConnectionMultiplexer.ConnectAsync(options["broker"]!);
+    return note => connection.GetDatabase().StreamAddAsync("shipped", "note", note);
 }
 
 async Task<Func<string, Task>> ConnectBusAsync()

@@ -49,6 +49,7 @@ internal sealed class LoadEngine : IAsyncDisposable
         {
             Traces = options.Plan.Traces is { } traces ? new(_clock, seed, traces.PerEndpoint) : null,
             Mark = (uint)SeededRandom.Hash(options.RunId),
+            Shared = options.Late is { } late ? new(late.Start, TimeSpan.Zero) : null,
         };
         _drain = new LoadDrain(_run, options.Plan.Grace, Cut, Abandon, options.Logger);
         _run.Queues = options.Plan.Queues.IsEmpty ? null : new(_run, options.Plan.Queues, options.Sender);

@@ -16,6 +16,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     private readonly ClosedLoadScheduler _users;
     private readonly bool _hasTearDown;
     private ShareTimeline? _timeline;
+    private Problem? _undisposed;
     private bool _isSetUp;
     private bool _hasDismissedAll;
     private long _dismissAt = long.MaxValue;
@@ -158,8 +159,8 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         var stopped = await _hooks.StopUsersAsync(AllUsers(), ct);
         _load.Senders.Record(_load.Recorder, _load.Run.Clock);
         _load.Rows.Report();
-        var undisposed = await _hooks.CloseScopesAsync(ct);
-        var problem = (_load.StopsUsers ? lost ?? dismissed ?? stopped : null) ?? undisposed;
+        _undisposed = await _hooks.CloseScopesAsync(ct);
+        var problem = (_load.StopsUsers ? lost ?? dismissed ?? stopped : null) ?? _undisposed;
         return problem is null ? null : problem with { Code = ProblemCode.FailedStop };
     }
 
@@ -169,7 +170,8 @@ internal sealed class ScenarioEngine : IAsyncDisposable
         _isSetUp = false;
         var ofTest = isDue ? await _hooks.TearDownAsync(ct) : null;
         var ofHosted = await _hooks.StopHostedAsync(ct);
-        return (ofTest ?? ofHosted) is { } problem ? problem with { Code = ProblemCode.FailedTearDown } : null;
+        var ofScopes = _undisposed?.Code == ProblemCode.FailedTearDown ? _undisposed : null;
+        return (ofScopes ?? ofTest ?? ofHosted) is { } problem ? problem with { Code = ProblemCode.FailedTearDown } : null;
     }
 
     public async ValueTask DisposeAsync()

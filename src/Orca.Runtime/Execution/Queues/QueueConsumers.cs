@@ -21,9 +21,15 @@ internal static class QueueConsumers
     private static void Receive(ScenarioLoad load, int group, ReadOnlySpan<char> text)
     {
         var hasStamp = false;
+        var seen = default(SeenStamps);
         while (Stamp.TryFind(text, out var stamp, out text))
         {
             hasStamp = true;
+            if (!seen.Add(stamp))
+            {
+                continue;
+            }
+
             if (stamp.Run != load.Run.Mark)
             {
                 Uncounted(load).Foreign++;

@@ -7,8 +7,13 @@ namespace Orca.Execution.Scenarios;
 /// <summary>The scopes of a scenario's users. It disposes each once, also if its iteration never ends. Thread-safe.</summary>
 internal sealed class ServiceScopes(IServiceProvider? services)
 {
-    private readonly ConcurrentDictionary<IServiceScope, Lazy<Task>> _disposals = new();
+    private readonly ConcurrentDictionary<IServiceScope, Lazy<Task<Exception?>>> _disposals = new();
     private Exception? _failure;
+    private long _iterations;
+    private long _succeeded;
+
+    /// <summary>Gets how many scopes of finished iterations there were, and how many of their disposals threw or haven't ended.</summary>
+    public (long All, long Failed) OfIterations => (_iterations, _iterations - _succeeded);
 
     /// <summary>Gets whether all scopes so far have been disposed without an exception.</summary>
     public bool AreClosed => _disposals.IsEmpty && _failure is null;
@@ -33,11 +38,21 @@ internal sealed class ServiceScopes(IServiceProvider? services)
         return other.ServiceProvider;
     }
 
-    /// <summary>Disposes the scope in a user's field, if any. Never throws, and <see cref="CloseAllAsync"/> waits for it too.</summary>
-    public Task CloseAsync(ref IServiceScope? field) =>
+    /// <summary>Disposes the scope in a user's field, if any, and returns what that threw. <see cref="CloseAllAsync"/> waits too.</summary>
+    public Task<Exception?> CloseAsync(ref IServiceScope? field) =>
         Interlocked.Exchange(ref field, null) is { } scope && _disposals.TryGetValue(scope, out var disposal)
             ? disposal.Value
-            : Task.CompletedTask;
+            : Task.FromResult<Exception?>(null);
+
+    /// <summary>Disposes the scope of a finished iteration, and counts it. Never throws.</summary>
+    public async Task CloseIterationAsync(IServiceScope? scope, Func<bool> isFailureExcused)
+    {
+        Interlocked.Increment(ref _iterations);
+        if (await CloseAsync(ref scope) is null || isFailureExcused())
+        {
+            Interlocked.Increment(ref _succeeded);
+        }
+    }
 
     /// <summary>Disposes the remaining scopes, and throws the first exception of any disposal.</summary>
     public async Task CloseAllAsync()
@@ -49,17 +64,21 @@ internal sealed class ServiceScopes(IServiceProvider? services)
         }
     }
 
-    private async Task DisposeAsync(IServiceScope scope)
+    private async Task<Exception?> DisposeAsync(IServiceScope scope)
     {
         try
         {
             await new AsyncServiceScope(scope).DisposeAsync();
+            return null;
         }
         catch (Exception e)
         {
             Interlocked.CompareExchange(ref _failure, e, null);
+            return e;
         }
-
-        _disposals.TryRemove(scope, out _);
+        finally
+        {
+            _disposals.TryRemove(scope, out _);
+        }
     }
 }

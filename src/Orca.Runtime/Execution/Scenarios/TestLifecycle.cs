@@ -34,9 +34,19 @@ internal sealed class TestLifecycle(ScenarioLoad load, LoadEngineOptions options
     public async Task<Problem?> CloseScopesAsync(CancellationToken ct)
     {
         var problem = load.Scopes.AreClosed ? null : await CallAsync("Disposing user.Services", load.Scopes.CloseAllAsync, ct);
-        return problem is { Advice: not null }
-            ? problem with { Advice = "Make sure that Dispose returns, or raise the plan's grace." }
-            : problem;
+        if (problem is { Advice: not null })
+        {
+            problem = problem with { Advice = "Make sure that Dispose returns, or raise the plan's grace." };
+        }
+
+        if (problem is null || load.Scopes.OfIterations is not (var all, > 0 and var failed))
+        {
+            return problem;
+        }
+
+        var where = options.Drone.Count > 1 ? " on one drone" : "";
+        var count = FormattableString.Invariant($"It failed after {failed:N0} of {all:N0} iterations{where}.");
+        return problem with { What = $"{problem.What} {count}", Code = ProblemCode.FailedTearDown };
     }
 
     public async Task<Problem?> SetUpAsync(CancellationToken ct)

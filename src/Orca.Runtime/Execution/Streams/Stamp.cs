@@ -103,6 +103,26 @@ internal readonly ref struct Stamp
     }
 }
 
+/// <summary>The stamps of one message so far. A service can copy a stamp into several fields, which is no duplicate.</summary>
+internal struct SeenStamps
+{
+    private (ulong, long, int)? _first;
+    private HashSet<(ulong, long, int)>? _others;
+
+    /// <summary>Returns false if the message has had this stamp before.</summary>
+    public bool Add(in Stamp stamp)
+    {
+        var key = (stamp.Sender, stamp.Sequence, HashCode.Combine(stamp.Run, string.GetHashCode(stamp.Channel, StringComparison.Ordinal)));
+        if (_first is null)
+        {
+            _first = key;
+            return true;
+        }
+
+        return key != _first && (_others ??= []).Add(key);
+    }
+}
+
 /// <summary>
 /// The run time as all drones share it: the timestamp of its zero by the latest comparison of clocks, and that one's error.
 /// </summary>

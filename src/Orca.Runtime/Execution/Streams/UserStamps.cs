@@ -72,9 +72,13 @@ internal sealed class UserStamps(SimulatedUser user)
             return;
         }
 
+        var seen = default(SeenStamps);
         do
         {
-            Receive(stamp, now);
+            if (seen.Add(stamp))
+            {
+                Receive(stamp, now);
+            }
         }
         while (Stamp.TryFind(rest, out stamp, out rest));
     }

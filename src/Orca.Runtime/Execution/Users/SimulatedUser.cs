@@ -388,6 +388,8 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
         FailByStatus(_http?.IterationEnded(), failure);
     }
 
+    protected override void ForgetRequests() => _http?.IterationEnded();
+
     protected override bool TryRelyOnThink(ValueTask task) => Volatile.Read(ref _think)?.TryRelyOn(task) ?? false;
 
     protected override int TakeRow(object feed, Func<VirtualUser, int> takeNew)

@@ -13,7 +13,7 @@ internal static partial class StatisticText
     private const string ChecksPrefix = "checks.";
     private const string MetricPrefix = "metric.";
 
-    private static readonly string[] Known =
+    public static readonly string[] Known =
         ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count",
             "errors", "http.errors", "http.p95", "http.ok.p95", "http.firstByte.p95", "http.count", "http.rate",
             "dropped", "stuck", "checks", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",

@@ -52,7 +52,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
         new("trial", trial => trial.Kind.ToString().ToLowerInvariant()),
         new("rate", trial => Cell.Rate((double)trial.Rate)),
         new("length", trial => Cell.Duration(trial.Duration), Priority.Low),
-        new(rules.P99Name, trial => Cell.Time(trial.P99)),
+        new(rules.P99Name, trial => Cell.Time(rules.P99Of(trial))),
         new("failed", trial => Cell.Share(trial.Failed), Priority.Low),
         new("result", trial => new(trial.Reason ?? "passed", ToneOf(trial))),
     ]);
@@ -63,7 +63,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
     public static string Describe(CapacityTrial trial, TrialRules rules)
     {
         var detail = trial is { Failed: 0, Reason: { } reason } ? reason : $"{Figures.Percent(trial.Failed),6} failed";
-        return $"{trial.Verdict.ToString().ToLowerInvariant(),-8} {rules.P99Name} {Figures.Time(trial.P99),-8} {detail}";
+        return $"{trial.Verdict.ToString().ToLowerInvariant(),-8} {rules.P99Name} {Figures.Time(rules.P99Of(trial)),-8} {detail}";
     }
 
     public override string ToJson() => JsonSerializer.Serialize(report, AnswerJson.Readable.CapacityReport);
@@ -71,13 +71,12 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
     public override void WriteDetails(Markup page)
     {
         // A queue grows for as long as a trial lasts, so the times of short and of long trials are two curves.
-        var trials = report.Trials.Where(trial => trial is { Kind: not TrialKind.Recover, P99: not null })
+        var trials = report.Trials.Where(trial => trial.Kind != TrialKind.Recover && rules.P99Of(trial) is not null)
             .Reverse().DistinctBy(trial => (trial.Kind, trial.Rate)).OrderBy(trial => trial.Rate).ToList();
         var rates = ChartAxis.Linear(trials.Select(trial => (double)trial.Rate), Figures.Rate);
         ChartLine[] lines =
         [
-            .. rules.Conditions.Where(
-                limit => limit is { Step: null, Statistic: { Kind: StatisticKind.Percentile, Percentile: 99, Of: null, OfRequests: null } })
+            .. rules.Conditions.Where(IsAboutShownTime)
                 .Select(limit => new ChartLine(limit.Text, "bad", [(0, limit.Value), (rates.Ticks[^1], limit.Value)]) { IsDashed = true }),
             .. Draw(trials.FindAll(trial => trial.Kind == TrialKind.Search), "short", "○□△"),
             .. Draw(trials.FindAll(trial => trial.Kind == TrialKind.Confirm), "long", "●■▲"),
@@ -98,7 +97,11 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
         HtmlTable.Write(Table, page, level: 2);
     }
 
-    private static IEnumerable<ChartLine> Draw(List<CapacityTrial> trials, string length, string symbols)
+    private bool IsAboutShownTime(Threshold limit) =>
+        limit is { Step: null, Statistic: { Percentile: 99, Of: null or StreamFigure.Delivery, OfRequests: null } }
+        && limit.Statistic.Name == rules.Queue;
+
+    private IEnumerable<ChartLine> Draw(List<CapacityTrial> trials, string length, string symbols)
     {
         if (trials.Count > 1)
         {
@@ -111,7 +114,7 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
 
         List<(double, double)> Points(Verdict? verdict) =>
             [.. trials.Where(trial => verdict is null || trial.Verdict == verdict)
-                .Select(trial => ((double)trial.Rate, trial.P99!.Value))];
+                .Select(trial => ((double)trial.Rate, rules.P99Of(trial)!.Value))];
     }
 
     private static Tone ToneOf(CapacityTrial trial) => trial switch

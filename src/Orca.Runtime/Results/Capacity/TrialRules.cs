@@ -20,7 +20,15 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     private const double SmallDelay = 0.1;
 
     /// <summary>Gets the name of the time that trials show.</summary>
-    public string P99Name => IsAboutActive ? "active.p99" : "p99";
+    public string P99Name => this switch
+    {
+        { Queue: { } queue } => $"delivery.{queue}.p99",
+        { IsAboutActive: true } => "active.p99",
+        _ => "p99",
+    };
+
+    /// <summary>Gets the queue whose deliveries trials show: the first that a condition names, or else the plan's first.</summary>
+    public string? Queue { get; private init; }
 
     private bool IsAboutActive => Conditions.Any(condition => condition.Statistic.OfActive);
 
@@ -30,7 +38,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     /// <summary>Chooses the scenario and the conditions. Without any, the plan's thresholds apply, as far as they hold at any rate.</summary>
     public static Outcome<TrialRules> Create(RunPlan plan, string? name, string? until)
     {
-        name ??= !plan.Queues.IsEmpty && plan.Scenarios.Where(known => !HasOnlyUsers(known)).ToList() is [var sender] ? sender.Name : null;
+        name ??= !plan.Queues.IsEmpty && plan.Scenarios.Where(known => !known.HasOnlyUsers).ToList() is [var sender] ? sender.Name : null;
         string[] names = [.. plan.Scenarios.Select(known => known.Name)];
         if (plan.Scenarios.Where(known => known.Name == (name ?? known.Name)).ToList() is not [var scenario])
         {
@@ -57,15 +65,18 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             conditions.Add(condition);
         }
 
-        return new TrialRules(scenario, [.. conditions]) { HasDefaultTime = needsTime };
+        return new TrialRules(scenario, [.. conditions]) { HasDefaultTime = needsTime, Queue = ChooseQueue(plan, conditions) };
     }
+
+    /// <summary>Returns the time that <see cref="P99Name"/> names.</summary>
+    public double? P99Of(CapacityTrial trial) => Queue is null ? trial.P99 : trial.DeliveryP99;
 
     /// <summary>Returns rules whose default condition leaves out think time, once a trial has thought; otherwise null.</summary>
     /// <remarks>A search doesn't begin with them, because drones before 2.2 reject a plan with that statistic.</remarks>
     public TrialRules? LeaveOutThinking(RunReport report) =>
         HasDefaultTime && report.Scenarios[0].Measured.Active is not null
         && ThresholdText.Parse(DefaultActiveTime).TryGet(out var active, out _)
-            ? new(Scenario, Conditions.SetItem(Conditions.Length - 1, active))
+            ? new(Scenario, Conditions.SetItem(Conditions.Length - 1, active)) { Queue = Queue }
             : null;
 
     public RunPlan CreatePlan(RunPlan plan, RateSearch search, CapacityTrial trial)
@@ -76,7 +87,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         var searched = Scenario with { Load = load, MaxUsers = users, StartAfter = search.Pause, Pace = default };
 
         // The receivers of queues stay, and use the pause for what an earlier trial has left.
-        var receivers = plan.Scenarios.Where(other => !plan.Queues.IsEmpty && other.Name != Scenario.Name && HasOnlyUsers(other))
+        var receivers = plan.Scenarios.Where(other => !plan.Queues.IsEmpty && other.Name != Scenario.Name && other.HasOnlyUsers)
             .Select(other => Hold(other, searched.End)).ToList();
         var conditions = receivers.Count == 0 ? Conditions : [.. Conditions.Select(WithoutReceivers)];
         return plan with { WarmUp = search.Pause + warmUp, Thresholds = conditions, Scenarios = [searched, .. receivers] };
@@ -88,6 +99,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         trial = trial with
         {
             P99 = ((IsAboutActive ? work.Active : null) ?? work.Response)?.P99,
+            DeliveryP99 = report.Queues?.FirstOrDefault(queue => queue.Name == Queue)?.Delay?.P99,
             Failed = Failures.Of(report.Scenarios[0]).Worst.Share,
             Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
             RunId = report.RunId,
@@ -120,7 +132,8 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         };
     }
 
-    private static bool HasOnlyUsers(Scenario scenario) => scenario.Load.All(stage => stage is UsersStage || !stage.HasLoad);
+    private static string? ChooseQueue(RunPlan plan, List<Threshold> conditions) =>
+        plan.Queues.Select(queue => queue.Name).MaxBy(name => conditions.Exists(condition => condition.Statistic.Name == name));
 
     private static Scenario Hold(Scenario receivers, TimeSpan length)
     {

@@ -52,13 +52,13 @@ internal sealed class Failures
         return new Failures().Add(FailureSource.Work, new(kinds.Sum(kind => kind.Count), channel.Received + channel.Lost), kinds);
     }
 
-    public static Failures Of(QueueStatistics queue) => Of(new DeliveryStatistics
+    public static Failures Of(QueueStatistics queue)
     {
-        Name = queue.Name,
-        Received = queue.Delivered + queue.Duplicates,
-        Lost = queue.Lost,
-        Duplicates = queue.Duplicates,
-    });
+        var rows = QueueCount.All.Where(row => row.FailuresAmong is not null);
+        ErrorStatistics[] kinds = [.. rows.Select(row => new ErrorStatistics(row.Name, row.Get(queue), null))];
+        var failed = kinds.Sum(kind => kind.Count);
+        return new Failures().Add(FailureSource.Work, new(failed, queue.Delivered + failed), kinds);
+    }
 
     private static Failures Of(WorkStatistics work)
     {

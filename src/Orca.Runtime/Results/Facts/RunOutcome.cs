@@ -93,7 +93,7 @@ internal sealed class RunOutcome(
     {
         IsDone = ending.IsDone,
         Target = ending.Work,
-        Queues = ending.WithoutPredecessors.Count == 0 ? series.Queues.Tallies : series.Queues.TallyWithForgottenDrone(),
+        Queues = TallyQueues(),
         DistanceSpread = Drones.Count == 0 ? 0 : Drones.Max(drone => drone.Distance) - Drones.Min(drone => drone.Distance),
         Drones = [.. Drones.Select(drone => drone.Member.Newest!)],
         Locate = Whole is null ? location => In(location).Judged : null,
@@ -192,5 +192,19 @@ internal sealed class RunOutcome(
         }
 
         return work;
+    }
+
+    private List<Queues.QueueTally> TallyQueues()
+    {
+        if (ending.WithoutPredecessors.Count > 0)
+        {
+            return series.Queues.TallyWithForgottenDrone();
+        }
+
+        // A spare's services consume from its setup on, but it reports only once it has slots.
+        var waitingSince = Events.Where(happened => happened.Code is "spare-prepares" or "drone-replaced")
+            .GroupBy(happened => happened.Drone, (_, ofDrone) => ofDrone.Last())
+            .Where(last => last.Kind != RunEventKind.DroneJoined).Min(last => last.RunTime);
+        return waitingSince is { } since ? series.Queues.TallyWithSpare(since) : series.Queues.Tallies;
     }
 }

@@ -45,7 +45,8 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
     }
 
     /// <summary>
-    /// Blames the test if its users are too few for their think time alone, or mostly thought and would have sufficed without it.
+    /// Blames the test if its users are too few for their think time alone, or mostly thought or disposed their scopes
+    /// and would have sufficed without that.
     /// </summary>
     public static LimitOwner WhoseLimit(RunOutcome run, int scenario, long iterations, int users)
     {
@@ -58,14 +59,21 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
         var (active, whole) = (work.Active().Mean / 1e9, work.ResponseOk.Plus(work.ResponseFailed).Mean / 1e9);
         var wouldSuffice = iterations * active < users * run.Judged.GetSpan(run.Plan.Scenarios[scenario].Name).TotalSeconds;
         var wasStuck = work.Stuck.Values.Any(stuck => stuck.Since.Count > 0);
-        var isOfTest = run.Judged.ThinksTooLong(scenario, iterations, users) || (2 * active < whole && wouldSuffice && !wasStuck);
+        var wasMostlyIdle = 2 * active < whole || DisposalRules.IsSlow(work);
+        var isOfTest = run.Judged.ThinksTooLong(scenario, iterations, users) || (wasMostlyIdle && wouldSuffice && !wasStuck);
         return isOfTest ? LimitOwner.Test : LimitOwner.Target;
     }
 
     private RunFinding? Word(Rule rule) => rule switch
     {
-        Rule.ArrivalsDropped => WordDropped(),
-        Rule.IterationsUnfinished => WordUnfinished(),
+        Rule.ArrivalsDropped => NameDisposal(WordDropped()),
+        Rule.IterationsUnfinished => NameDisposal(WordUnfinished()),
+        Rule.NoneFinished when QueueRules.Consumes(run, scenario) => WordNoneFinished() with
+        {
+            Limit = LimitOwner.Test,
+            Fault = "The queue's consumers never returned",
+            Advice = new("listen-with-poll", "Replace their loop with user.ListenAsync(poll, ct), which ends when no message is awaited."),
+        },
         Rule.NoneFinished => WordNoneFinished(),
         Rule.ArrivalsMissing => WordMissingArrivals(),
         Rule.UserTimeMissing => new MissingUserTime(_load.UserTimePlanned - _load.UserTime, _load.UserTimePlanned, !run.Unfinished.IsEmpty)
@@ -75,6 +83,10 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
         },
         _ => null,
     };
+
+    private Shortfall NameDisposal(Shortfall finding) => finding.Limit == LimitOwner.Test && DisposalRules.IsSlow(_work)
+        ? finding with { Fault = DisposalRules.Describe(_work), Advice = DisposalRules.SpeedUp }
+        : finding;
 
     private DroppedArrivals WordDropped()
     {
@@ -174,6 +186,9 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
 /// <summary>Load that wasn't done. It fails the run, unless the swarm may have caused it.</summary>
 internal abstract record Shortfall(string Code) : RunFinding(Code, Severity.Failed)
 {
+    /// <summary>Gets the test's fault, if that isn't its think time.</summary>
+    public string? Fault { get; init; }
+
     protected abstract string What { get; }
 
     protected abstract string FaultOfTest { get; }
@@ -181,7 +196,7 @@ internal abstract record Shortfall(string Code) : RunFinding(Code, Severity.Fail
     protected virtual string FaultOfTarget => "The target was too slow";
 
     public override string Describe() =>
-        IsOfDrones ? $"{Capitalize(What)}." : $"{(Limit == LimitOwner.Test ? FaultOfTest : FaultOfTarget)}: {What}.";
+        IsOfDrones ? $"{Capitalize(What)}." : $"{(Limit == LimitOwner.Test ? Fault ?? FaultOfTest : FaultOfTarget)}: {What}.";
 
     public override (string Text, string? Effect) Word() => Because?.MayExplain($"{What}.") ?? base.Word();
 }

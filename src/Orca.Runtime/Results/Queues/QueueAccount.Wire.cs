@@ -40,6 +40,7 @@ internal sealed partial class QueueAccount
         WriteAll(_known, known => new MessageId(known.Key, known.Value).Write(to));
         WriteAll(_early, id => id.Write(to));
         WriteOutstanding(to, isRelative);
+        to.Varints(FirstSent, FirstArrived, LostBeforeGap.Count, LostBeforeGap.First, LostBeforeGap.Last);
         to.End(start);
         HistogramWire.Write(DelayField, Delay, to);
         return to.Written.ToArray();
@@ -114,6 +115,18 @@ internal sealed partial class QueueAccount
         }
 
         ReadOutstanding(ref from, isRelative);
+        if (!from.AtEnd)
+        {
+            (FirstSent, FirstArrived) = (QueueTime.Read(ref from), QueueTime.Read(ref from));
+            var lost = new LostMessages(Count(ref from), QueueTime.Read(ref from), QueueTime.Read(ref from));
+            LostBeforeGap = Gap == QueueGap.TooManyOutstanding ? lost : default;
+        }
+        else if (Delivered > 0)
+        {
+            // The account is from a leader of Orca 2.6.
+            FirstSent = FirstArrived = QueueTime.Of(plan.WarmUp);
+        }
+
         return !from.Failed;
     }
 }

@@ -36,6 +36,11 @@ internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
     /// <summary>Gets the number of messages that the account lists one by one.</summary>
     public int Listed => _outstanding.Count + _early.Count;
 
+    /// <summary>Gets when the first of the messages in <see cref="Delay"/> was sent.</summary>
+    public long FirstSent { get; private set; } = QueueTime.Never;
+
+    public long FirstArrived { get; private set; } = QueueTime.Never;
+
     public long LastSent { get; private set; }
 
     public long LastArrived { get; private set; }
@@ -46,6 +51,9 @@ internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
 
     /// <summary>Gets why messages are no longer followed. From then on, only those that are sent are counted.</summary>
     public QueueGap Gap { get; private set; }
+
+    /// <summary>Gets the messages that were lost when the account gave up.</summary>
+    public LostMessages LostBeforeGap { get; private set; }
 
     /// <summary>Gets the groups of receivers that have got a message.</summary>
     public HashSet<int> Groups { get; } = [];
@@ -122,20 +130,33 @@ internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
         }
 
         PeakBacklog = now > _measuredFrom ? Math.Max(PeakBacklog, Backlog) : 0;
-        if (Listed > MostOutstanding)
-        {
-            GiveUp(QueueGap.TooManyOutstanding);
-        }
     }
 
     /// <summary>Takes a peak that an earlier leader has seen.</summary>
     public void RaisePeak(long backlog) => PeakBacklog = Math.Max(PeakBacklog, backlog);
 
-    public void GiveUp(QueueGap why)
+    public void GiveUp(QueueGap why, LostMessages lost = default)
     {
-        Gap = Gap == QueueGap.None ? why : Gap;
+        if (Gap == QueueGap.None)
+        {
+            (Gap, LostBeforeGap) = (why, lost);
+        }
+
         _outstanding.Clear();
     }
+
+    /// <summary>Returns the counts that don't depend on what becomes of the missing messages.</summary>
+    public QueueStatistics ToCounts() => new()
+    {
+        Name = queue.Name,
+        Wait = queue.Wait,
+        Sent = Sent,
+        Delivered = Delivered,
+        Withdrawn = Withdrawn,
+        Duplicates = Duplicates,
+        Late = Late,
+        PeakBacklog = PeakBacklog,
+    };
 
     private int Weight(long sentAt) => sentAt >= _measuredFrom ? 1 : 0;
 
@@ -154,6 +175,8 @@ internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
             return;
         }
 
+        FirstSent = Math.Min(FirstSent, sentAt);
+        FirstArrived = Math.Min(FirstArrived, arrivedAt);
         var delay = TimeSpan.FromTicks(Math.Max(0, arrivedAt - sentAt));
         Delay.Record(delay.Ticks * TimeSpan.NanosecondsPerTick);
         Late += delay > queue.Wait ? 1 : 0;
@@ -162,6 +185,12 @@ internal sealed partial class QueueAccount(QueueSettings queue, RunPlan plan)
 }
 
 internal readonly record struct OutstandingMessage(long SentAt, long Iteration, bool HasFailed = false, bool IsWithdrawn = false);
+
+/// <summary>How many messages are lost, and when the first and the last of them were sent.</summary>
+internal readonly record struct LostMessages(long Count, long First, long Last)
+{
+    public LostMessages Plus(long sentAt) => new(Count + 1, Count == 0 ? sentAt : Math.Min(First, sentAt), Math.Max(Last, sentAt));
+}
 
 internal enum QueueGap
 {

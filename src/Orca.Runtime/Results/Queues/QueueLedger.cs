@@ -67,6 +67,11 @@ internal sealed class QueueLedger(RunPlan plan)
         var failed = Apply(others);
         var now = Math.Min(KnownUntil, members.Select(member => member.Until).DefaultIfEmpty().Max());
         Accounts.ForEach(account => account.Settle(now, failed));
+        foreach (var account in Accounts.Where(account => account.Listed > QueueAccount.MostOutstanding))
+        {
+            account.GiveUp(QueueGap.TooManyOutstanding, Tally(account, members).Losses);
+        }
+
         foreach (var (account, peak) in members.SelectMany(member => Accounts.Zip(member.Snapshot.Peaks)))
         {
             account.RaisePeak(peak);
@@ -77,6 +82,13 @@ internal sealed class QueueLedger(RunPlan plan)
 
     /// <summary>Returns the tallies of a run that also had a drone of which nothing is known.</summary>
     public List<QueueTally> TallyWithForgottenDrone() => Tally([.. _members, new(Sender: 0, new(), Until: 0) { IsLost = true }]);
+
+    /// <summary>Returns the tallies of a run with a spare drone that has run its services since a time, without a report.</summary>
+    public List<QueueTally> TallyWithSpare(TimeSpan since)
+    {
+        var unseen = new ReceiverSpan(plan.Scenarios.Length, IsStop: true, QueueTime.Of(since), QueueTime.Never);
+        return Tally([.. _members, new(Sender: 0, new() { Receivers = [unseen] }, Until: 0)]);
+    }
 
     /// <summary>Confirms the events so far: with a receipt while that is small, and else mostly with an acknowledgment.</summary>
     /// <param name="mayAcknowledge">Whether all drones know acknowledgments.</param>
@@ -125,8 +137,10 @@ internal sealed class QueueLedger(RunPlan plan)
             && Accounts.TrueForAll(account => account.Missing.All(message => message.SentAt + account.Queue.Wait.Ticks < known));
     }
 
-    private List<QueueTally> Tally(List<QueueMember> members) =>
-        Accounts.ConvertAll(account => new QueueTally(account, new(account.Groups, members, KnownUntil, plan.Scenarios.Length)));
+    private List<QueueTally> Tally(List<QueueMember> members) => Accounts.ConvertAll(account => Tally(account, members));
+
+    private QueueTally Tally(QueueAccount account, List<QueueMember> members) =>
+        new(account, new(account.Groups, members, KnownUntil, plan.Scenarios.Length));
 
     private bool IsAhead(QueueMember member) => member.Snapshot.Offset > _taken.GetValueOrDefault(member.Sender);
 

@@ -12,7 +12,7 @@ internal sealed class QueueTally
     {
         (Account, Witnesses) = (account, witnesses);
         (Shortest, Longest) = (account.Delay.Copy(), account.Delay.Copy());
-        var (firstLost, lastLost) = (QueueTime.Never, 0L);
+        Losses = account.LostBeforeGap;
         foreach (var message in account.Missing)
         {
             var awaited = witnesses.Awaited(message);
@@ -21,12 +21,9 @@ internal sealed class QueueTally
             OfFailedIterations += message.HasFailed ? 1 : 0;
             if (awaited >= account.Queue.Wait)
             {
-                Lost++;
-                (firstLost, lastLost) = (Math.Min(firstLost, message.SentAt), Math.Max(lastLost, message.SentAt));
+                Losses = Losses.Plus(message.SentAt);
             }
         }
-
-        LostIn = Lost == 0 ? null : new(QueueTime.ToRunTime(firstLost), QueueTime.ToRunTime(lastLost));
     }
 
     public QueueAccount Account { get; }
@@ -35,7 +32,9 @@ internal sealed class QueueTally
 
     public string Name => Account.Queue.Name;
 
-    public long Lost { get; }
+    public LostMessages Losses { get; }
+
+    public long Lost => Losses.Count;
 
     public long Unknown => Account.Sent - Account.Delivered - Account.Withdrawn - Lost;
 
@@ -43,7 +42,7 @@ internal sealed class QueueTally
     public long OfFailedIterations { get; }
 
     /// <summary>Gets when the first and the last lost message were sent, or null.</summary>
-    public RunWindow? LostIn { get; }
+    public RunWindow? LostIn => Lost == 0 ? null : new(QueueTime.ToRunTime(Losses.First), QueueTime.ToRunTime(Losses.Last));
 
     /// <summary>Gets the delays with the least that each missing message can have taken.</summary>
     public Histogram Shortest { get; }
@@ -51,21 +50,42 @@ internal sealed class QueueTally
     /// <summary>Gets the delays if no missing message ever arrives.</summary>
     public Histogram Longest { get; }
 
-    public QueueStatistics ToStatistics() => new()
+    /// <summary>Gets how many messages arrived per second, from the first arrival to the last.</summary>
+    public double ArrivalRate => GetRate(Account.Delay.Count, Account.LastArrived - Account.FirstArrived);
+
+    /// <summary>Gets how many messages entered the queue per second.</summary>
+    public double SendingRate => GetRate(Account.Sent - Account.Withdrawn, Account.LastSent - Account.FirstSent);
+
+    /// <summary>Gets whether nothing arrived anymore while the senders went on.</summary>
+    public bool HasStopped => Lost > 1 && Account.LastArrived + LongGap < Losses.Last;
+
+    /// <summary>Gets whether the lost messages are just the rest of a backlog: none has waited longer than those that arrived.</summary>
+    public bool AreLostStillWaiting => IsStillDraining && Account.LastArrived - Losses.First <= LongestDelay + LongGap;
+
+    // The consumers were still working through a backlog when the last wait ended, and hadn't reached its end.
+    private bool IsStillDraining => Lost > 0 && Account.Trend.IsRising
+        && Account.LastArrived + LongGap >= Losses.Last + Account.Queue.Wait.Ticks
+        && Account.LastArrived - Losses.Last <= LongestDelay;
+
+    private long LongestDelay => Account.Delay.Max / TimeSpan.NanosecondsPerTick;
+
+    // Clearly more ticks than lie between two arrivals.
+    private double LongGap => TimeSpan.TicksPerSecond * Math.Max(1, 3 / ArrivalRate);
+
+    public QueueStatistics ToCounts() => Account.ToCounts() with { Lost = Lost, Unknown = Unknown };
+
+    public QueueStatistics ToStatistics()
     {
-        Name = Name,
-        Wait = Account.Queue.Wait,
-        Sent = Account.Sent,
-        Delivered = Account.Delivered,
-        Lost = Lost,
-        Withdrawn = Account.Withdrawn,
-        Unknown = Unknown,
-        Duplicates = Account.Duplicates,
-        Late = Account.Late,
-        PeakBacklog = Account.PeakBacklog,
-        IsGrowing = Account.Trend.IsRising,
-        Drain = Unknown == 0 && Account.LastArrived > Account.LastSent ? TimeSpan.FromTicks(Account.LastArrived - Account.LastSent) : null,
-        Delay = TimeStatistics.Create(Account.Delay),
-        ClockError = Witnesses.ClockError.TotalMilliseconds,
-    };
+        var hasDrained = Unknown == 0 && !IsStillDraining && Account.LastArrived > Account.LastSent;
+        return ToCounts() with
+        {
+            IsGrowing = Account.Trend.IsRising,
+            Drain = hasDrained ? TimeSpan.FromTicks(Account.LastArrived - Account.LastSent) : null,
+            Delay = TimeStatistics.Create(Account.Delay),
+            ClockError = Witnesses.ClockError.TotalMilliseconds,
+        };
+    }
+
+    private static double GetRate(long events, long ticks) =>
+        events > 1 && ticks > 0 ? (events - 1) / TimeSpan.FromTicks(ticks).TotalSeconds : double.PositiveInfinity;
 }

@@ -24,6 +24,9 @@ internal sealed class QueueWitnesses
     /// <summary>Gets whether a drone is gone without its last report. It may have received or withdrawn any missing message.</summary>
     public bool LostDrone { get; }
 
+    /// <summary>Gets whether the services of a spare drone may have received messages that it never reported.</summary>
+    public bool HasSilentSpare => _spans.Exists(span => span is { IsStop: true, To: QueueTime.Never });
+
     /// <summary>Gets the most by which the clocks of two drones can have differed.</summary>
     public TimeSpan ClockError { get; }
 

@@ -23,14 +23,12 @@ internal sealed class QueueSeries
         from queue in ledger.Accounts.Zip(ledger.RecentDelays)
         let account = queue.First
         where account.Gap == QueueGap.None
+        let counts = account.ToCounts()
         from value in (SeriesValue[])
         [
             new(RunSeries.Queues, $"backlog of {account.Queue.Name}", "", SeriesKind.Peak, account.Backlog),
             .. StreamSeries.Times(RunSeries.Queues, $"delay of {account.Queue.Name}", queue.Second),
-            Count(account, "sent", account.Sent),
-            Count(account, "delivered", account.Delivered),
-            Count(account, "withdrawn", account.Withdrawn),
-            Count(account, "duplicates", account.Duplicates),
+            .. QueueCount.All.Where(row => !row.IsOnlyFinal).Select(row => Count(account, row.Name, row.Get(counts))),
         ]
         where value is not { Kind: SeriesKind.Count, Value: 0 }
         select value;

@@ -33,6 +33,12 @@ internal static class QueueThresholds
     /// <summary>Returns whether the threshold could both hold and break, by what became of the missing messages.</summary>
     public static bool IsInDoubt(Threshold threshold, ThresholdResult result, QueueTally queue, JudgedWork work)
     {
+        if (queue.Account.Gap != QueueGap.None && threshold is { Statistic.Of: StreamFigure.Lost, Operator: "<" or "<=" or "==" })
+        {
+            // The losses before the gap can already be too many.
+            return result.Passed || !(result.Value >= result.Limit);
+        }
+
         if (queue.Account.Gap != QueueGap.None || result.Value is null)
         {
             return queue.Account.Gap != QueueGap.None;
@@ -48,18 +54,23 @@ internal static class QueueThresholds
     {
         // The last stamps of a lost drone are in no account unless they arrive, so no such run proves that nothing was lost.
         var unknown = isUpper ? Math.Max(queue.Unknown, queue.Witnesses.LostDrone ? 1 : 0) : 0;
-        var account = queue.Account;
-        var seconds = work.GetSpan(threshold.Scenario).TotalSeconds;
+        var counts = queue.ToCounts();
+        var row = QueueCount.All.First(row => row.Statistic == threshold.Statistic.Of);
+        var count = row.Get(counts) + (row.MayLackUnknown ? unknown : 0);
         return threshold.Statistic switch
         {
-            { Of: StreamFigure.Lost } => Part(queue.Lost + unknown, account.Sent - account.Withdrawn),
-            { Of: StreamFigure.Duplicates } => Part(account.Duplicates, account.Delivered + account.Duplicates),
-            { Kind: StatisticKind.Count } => new(account.Delivered + unknown, ""),
-            { Kind: StatisticKind.Rate } => new(seconds > 0 ? (account.Delivered + unknown) / seconds : 0, "/s"),
+            _ when row.FailuresAmong is { } whole => ThresholdEvaluator.Part(threshold, count, Math.Max(1, whole(counts))),
+            { Kind: StatisticKind.Count } => new(count, ""),
+            { Kind: StatisticKind.Rate } => new(GetRate(count, queue, work.GetSpan(threshold.Scenario)), "/s"),
             { Kind: StatisticKind.Mean } when isUpper && queue.Lost + unknown > 0 => new(double.PositiveInfinity, "ms"),
             _ => ThresholdEvaluator.Time(threshold, isUpper ? queue.Longest : queue.Shortest),
         };
+    }
 
-        ThresholdReading Part(long part, long whole) => ThresholdEvaluator.Part(threshold, part, Math.Max(1, whole));
+    // A steady delay only shifts the arrivals. But with a growing backlog, they take longer than the load.
+    private static double GetRate(long count, QueueTally queue, TimeSpan load)
+    {
+        var arriving = queue.Account.Trend.IsRising ? queue.Account.Delivered / queue.ArrivalRate : 0;
+        return load > TimeSpan.Zero ? count / Math.Max(load.TotalSeconds, arriving) : 0;
     }
 }

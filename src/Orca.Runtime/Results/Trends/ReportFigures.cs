@@ -65,10 +65,17 @@ internal static class ReportFigures
         .AddTimes(work.Active, work.KnownPercentile, Active)
         .AddTimes(work.Response, work.KnownPercentile, Response);
 
-    private static FinalFigures OfQueue(QueueStatistics queue) => new FinalFigures(SubjectKind.Queue, queue.Name)
-        .Add("sent", queue.Sent).Add("delivered", queue.Delivered).Add("lost", queue.Lost, queue.Unknown > 0)
-        .Add("duplicates", queue.Duplicates).Add("peak_backlog", queue.PeakBacklog)
-        .AddTimes(queue.Delay);
+    private static FinalFigures OfQueue(QueueStatistics queue)
+    {
+        var figures = new FinalFigures(SubjectKind.Queue, queue.Name);
+        foreach (var row in QueueCount.All)
+        {
+            figures.Add(row.Name, row.Get(queue), row.MayLackUnknown && queue.Unknown > 0);
+        }
+
+        var known = 100.0 * queue.Delivered / Math.Max(1, queue.Delivered + queue.Lost + queue.Unknown);
+        return figures.Add("peak_backlog", queue.PeakBacklog).AddTimes(queue.Delay, known);
+    }
 
     private static FinalFigures OfThreshold(ThresholdResult threshold)
     {

@@ -35,7 +35,7 @@ internal sealed class Excuses(RunOutcome run)
         new(Excuse.MachineLimit, one => HasMetLimit(one) && !OtherFailuresOutweighLimit(one)) { OnlyAtEnd = true },
 
         // The drones were behind: they missed arrivals, or delayed their users. Any missing load ends up here at the latest.
-        new(Excuse.LateDrones, one => IsMissingLoad(one) || LacksLoad(one) || (IsUndoneWork(one) && ScenariosOf(one).Any(WereLate))),
+        new(Excuse.LateDrones, one => IsMissingLoad(one) || LacksLoad(one) || IsUndoneByLateDrones(one)),
         new(Excuse.OwnDelay, one => one.Result is { Unknown: false } && HoldsWithoutOwnDelay(one)),
 
         // Some drones had no network. Judged again without their work, the run doesn't have the violation, or another row excuses it.
@@ -135,6 +135,12 @@ internal sealed class Excuses(RunOutcome run)
 
     private bool WereMostArrivalsMissed(Violation one) => one.Rule == Rule.ArrivalsMissing
         && run.Judged.GetLoad(run.IndexOf(one.Scenario)) is var load && load.Missed > Math.Max(0, load.ArrivalsUnaccounted);
+
+    private bool IsUndoneByLateDrones(Violation one) => IsUndoneWork(one) && ScenariosOf(one).Any(WereLate) && !OutlastedGrace(one);
+
+    // Delays that are tiny beside the grace period don't explain iterations that outlast all of it.
+    private bool OutlastedGrace(Violation one) => one.Rule == Rule.NoneFinished
+        && 10 * run.Judged.Delays.EstimateDelay(new(StatisticKind.Max), isResponse: true, SetOf(one)) < run.Plan.Grace.TotalMilliseconds;
 
     private bool WereLate(int scenario) => run.Totals.Measured[scenario] is var work && (!run.Judged.Delays.KeptUp(work)
         || work.Missed > run.Plan.Limits.NotStarted * run.Judged.ArrivalsDue(run.Plan.Scenarios[scenario].Name));

@@ -38,10 +38,10 @@ internal sealed class Rules(RunOutcome run, int scenario)
     public static Rule? FindBroken(RunOutcome run, QueueTally queue) => queue switch
     {
         _ when run.Ending.IsProvisional => null,
+        { Lost: > 0 } when !QueueThresholds.LimitLosses(queue, run.Plan) => Rule.MessagesLost,
         { Account.Gap: not QueueGap.None } or { Account.Sent: 0, Witnesses.LostDrone: true } => Rule.MessagesUnknown,
-        { Account.Sent: 0 } => Rule.QueueUnused,
+        _ when queue.Account.Sent == queue.Account.Withdrawn => Rule.QueueUnused,
         _ when QueueThresholds.LimitLosses(queue, run.Plan) => null,
-        { Lost: > 0 } => Rule.MessagesLost,
         { Unknown: > 0 } or { Witnesses.LostDrone: true } => Rule.MessagesUnknown,
         _ => null,
     };

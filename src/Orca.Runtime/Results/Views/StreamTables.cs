@@ -70,13 +70,7 @@ internal static class StreamTables
     public static Table Queues(RunReport report) => Table.Of("Queues", report.Queues ?? [],
     [
         new("queue", queue => queue.Name) { Width = 30 },
-        new("sent", queue => Cell.Count(queue.Sent), Priority.High),
-        new("delivered", queue => Cell.Count(queue.Delivered), Priority.High),
-        new("lost", queue => Cell.Failures(queue.Lost)),
-        new("withdrawn", queue => queue.Withdrawn > 0 ? Cell.Count(queue.Withdrawn) : null, Priority.High),
-        new("unknown", queue => queue.Unknown > 0 ? Cell.Failures(queue.Unknown) : null),
-        new("duplicates", queue => Cell.Failures(queue.Duplicates), Priority.High),
-        new("late", queue => Cell.Failures(queue.Late), Priority.PageOnly),
+        .. QueueCount.All.Select(ToColumn),
         new("peak backlog", queue => Cell.Count(queue.PeakBacklog), Priority.Low),
         new("p50", queue => Cell.Time(queue.Delay?.P50), Priority.Low),
         new("p95", queue => Cell.Time(queue.Delay?.P95), Priority.PageOnly),
@@ -84,6 +78,17 @@ internal static class StreamTables
         new("max", queue => Cell.Time(queue.Delay?.Max), Priority.PageOnly),
         new("clocks ±", queue => queue.ClockError > 0 ? Cell.Time(queue.ClockError) : null),
     ]);
+
+    private static TableColumn<QueueStatistics> ToColumn(QueueCount row)
+    {
+        return row.IsBad ? new(row.Name, Show) : new(row.Name, Show, Priority.High);
+
+        Cell? Show(QueueStatistics queue) => row.Get(queue) switch
+        {
+            0 when !row.ShowsZero => null,
+            var count => row.IsBad ? Cell.Failures(count) : Cell.Count(count),
+        };
+    }
 
     private static IEnumerable<StreamStatistics> ListStreams(RunReport report) =>
         from scenario in report.Scenarios

@@ -65,13 +65,13 @@ public sealed class UserServicesTests
     }
 
     [Fact]
-    public async Task Scope_DisposalThrows_IsReportedAsAFailedStop()
+    public async Task Scope_DisposalThrows_IsReportedAsAFailedTeardown()
     {
         await using var run = await RunAsync(Disposing(() => throw new IOException("no commit")), Load.Iterations(3, 1).For(seconds: 2));
 
         var problem = await run.Engine.TearDownAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal((3, ProblemCode.FailedStop), (run.Measured.ResponseOk.Count, problem!.Code));
+        Assert.Equal((3, ProblemCode.FailedTearDown), (run.Measured.ResponseOk.Count, problem!.Code));
         Assert.Matches("^Disposing user.Services .*no commit", problem.What);
     }
 
