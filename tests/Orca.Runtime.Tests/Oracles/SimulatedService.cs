@@ -10,20 +10,21 @@ namespace Orca.Tests.Oracles;
 internal sealed class SimulatedService : DelegatingHandler
 {
     private readonly TargetModel _model = new() { Goal = WatchGoal.Counts };
-    private readonly CountTally _tally = new(TimeSpan.Zero);
+    private readonly CountTally _tally;
     private readonly Orca.Diagnostics.Model.Feed _feed;
     private readonly TimeProvider _clock;
     private int _spans;
 
-    public SimulatedService(HttpMessageHandler api, TimeProvider clock)
+    public SimulatedService(HttpMessageHandler api, TimeProvider clock, bool hasHook = false)
         : base(api)
     {
         _clock = clock;
+        _tally = new(TimeSpan.Zero, hasHook);
         _model.BeginCounting(_tally);
         _feed = _model.Watch("shop", "all")!;
     }
 
-    /// <summary>Gets the kind of work: queries, calls, or exceptions.</summary>
+    /// <summary>Gets the kind of work, as a threshold names it.</summary>
     public required string Kind { get; init; }
 
     /// <summary>Gets, for each path, what draws the count of a request.</summary>
@@ -41,7 +42,12 @@ internal sealed class SimulatedService : DelegatingHandler
         if (Gap != CountGap.LostWatcher)
         {
             var hasEvents = Gap != CountGap.NoEvents;
-            _feed.Add(new CountedInstance([], [], []) { SeesCalls = hasEvents, SeesExceptions = hasEvents });
+            _feed.Add(new CountedInstance([], [], []) { SeesCalls = hasEvents, SeesExceptions = hasEvents, BlockingSites = [] });
+        }
+
+        if (Kind == "allocated")
+        {
+            _feed.Add(Instrument.Find("alloc-rate"), load.StartTime, _clock.GetUtcNow(), Log.Sum(request => request.Count));
         }
 
         var services = _model.Complete(load.StartTime).Services;
@@ -64,6 +70,11 @@ internal sealed class SimulatedService : DelegatingHandler
             _ => true,
         };
         Log.Add(new(path, response.IsSuccessStatusCode ? draw() : 0, isSeen && Gap != CountGap.NoEvents));
+        if (Kind == "sent")
+        {
+            response.Content = new ByteArrayContent(new byte[Log[^1].Count]);
+        }
+
         if (isSeen && request.Headers.TryGetValues("traceparent", out var header))
         {
             Report(header.Single().Split('-')[1], Log[^1].IsSeen ? Log[^1].Count : 0);
@@ -85,11 +96,24 @@ internal sealed class SimulatedService : DelegatingHandler
                 case "calls":
                     AddSpan(trace, server, ActivityKind.Client, new() { ["url.full"] = "https://stock.test/" });
                     break;
-                default:
+                case "rows" or "scans":
+                    ScanOneRow(trace, server);
+                    break;
+                case "exceptions":
                     _feed.AddException(trace, $"{++_spans:x16}", nameof(FormatException), _clock.GetUtcNow(), site: 0);
                     break;
             }
         }
+    }
+
+    private void ScanOneRow(string trace, string server)
+    {
+        const string sql = "SELECT a FROM orders";
+        Dictionary<string, string> attributes = new() { ["db.system.name"] = "sqlite", ["db.query.text"] = sql };
+        var span = new ReceivedSpan(trace, $"{++_spans:x16}", server, "", ActivityKind.Client, _clock.GetUtcNow(), default, attributes);
+        var query = _feed.Add(span)!;
+        _feed.Add(trace, query with { Id = $"hook {_spans}", Kind = SpanKind.Rows, Amount = 1 });
+        _feed.Statements.Add("sqlite", sql, SqlitePlan.Read("0 SCAN orders", sql));
     }
 
     private string AddSpan(string trace, string parent, ActivityKind kind, Dictionary<string, string> attributes)

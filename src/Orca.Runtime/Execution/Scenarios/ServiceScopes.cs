@@ -38,7 +38,7 @@ internal sealed class ServiceScopes(IServiceProvider? services)
         return other.ServiceProvider;
     }
 
-    /// <summary>Disposes the scope in a user's field, if any, and returns what that threw. <see cref="CloseAllAsync"/> waits too.</summary>
+    /// <summary>Disposes the scope in a user's field, if any, and returns its exception instead of throwing it.</summary>
     public Task<Exception?> CloseAsync(ref IServiceScope? field) =>
         Interlocked.Exchange(ref field, null) is { } scope && _disposals.TryGetValue(scope, out var disposal)
             ? disposal.Value
