@@ -127,7 +127,12 @@ internal sealed class RunOutcome(
     /// <summary>Returns the run with these results of its thresholds.</summary>
     public RunOutcome With(ImmutableArray<ThresholdResult> thresholds) => new(started, ending, totals, planned, series, members, events)
     {
-        Changes = Changes, Cut = Cut, Uncut = Uncut, Thresholds = thresholds, _judged = Judged, _locations = _locations,
+        Changes = Changes,
+        Cut = Cut,
+        Uncut = Uncut,
+        Thresholds = thresholds,
+        _judged = Judged,
+        _locations = _locations,
     };
 
     /// <summary>Returns the run without the drones that never connected, and without what some others did after their loss.</summary>
