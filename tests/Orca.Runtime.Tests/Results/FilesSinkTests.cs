@@ -108,7 +108,7 @@ public sealed class FilesSinkTests : IDisposable
         Assert.Single(Directory.GetDirectories(_root));
         var summary = await File.ReadAllTextAsync(Path.Combine(stored.Folder!, "summary.md"), Token);
         Assert.StartsWith("❌ **Failed.** 15 of 485 iterations", summary, StringComparison.Ordinal);
-        Assert.Contains("| ❌ | checkout/pay errors &lt; 0.5% | 3.33% | – |", summary, StringComparison.Ordinal);
+        Assert.Contains("| ❌ | checkout/pay errors &lt; 0.5% | 3.33% |  |", summary, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,6 +20,9 @@ internal abstract class Answer
 
     public abstract Tone Tone { get; }
 
+    /// <summary>Gets the tone of the badge. A warning makes a pass doubtful.</summary>
+    public Tone BadgeTone => Tone != Tone.Bad && Summary.Warnings.Count > 0 ? Tone.Doubtful : Tone;
+
     public abstract string Sentence { get; }
 
     public abstract IReadOnlyList<string> Notes { get; }

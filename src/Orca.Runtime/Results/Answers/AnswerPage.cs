@@ -36,7 +36,7 @@ internal static class AnswerPage
 
     public static void WriteContent(Answer answer, Markup page)
     {
-        var verdict = answer.Tone switch { Tone.Good => "passed", Tone.Bad => "failed", Tone.Doubtful => "invalid", _ => "aborted" };
+        var verdict = answer.BadgeTone switch { Tone.Good => "passed", Tone.Bad => "failed", Tone.Doubtful => "invalid", _ => "aborted" };
         var summary = answer.Summary;
         page.Add($"<section class=\"lead {verdict}\"><p><span class=\"verdict\">{answer.Badge}</span></p>");
         SummaryPart.WriteHead(summary, page);

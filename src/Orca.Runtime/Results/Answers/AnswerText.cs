@@ -25,7 +25,7 @@ internal static class AnswerText
             MarkdownTable.Fold(Answer.EvidenceTitle, string.Join("\n\n", evidence).Trim()),
             .. table.Rows.Length == highlights.Rows.Length ? [] : MarkdownTable.Write(table, (_, _) => false, LongestTable),
         ];
-        var verdict = $"{MarkdownTable.GetIcon(answer.Tone)} **{Phrases.Capitalize(answer.Badge)}.**";
+        var verdict = $"{MarkdownTable.GetIcon(answer.BadgeTone)} **{Phrases.Capitalize(answer.Badge)}.**";
         var failures = MarkdownTable.Write(highlights, (_, index) => index < MostRows, LongestTable);
         return SummaryText.ToMarkdown(answer.Summary, verdict, failures, others);
     }
@@ -33,20 +33,22 @@ internal static class AnswerText
     /// <summary>Writes the lines for the console. The result comes after the evidence, because a terminal shows the last lines.</summary>
     public static IEnumerable<string> ToLines(Answer answer, string? folder, bool withTable, ConsoleColors ink, int width)
     {
+        // A failure already quotes its new queries.
+        var diffs = answer.Diffs.Where(diff => diff.Lines.Length > 1 || answer.Tone != Tone.Bad).Take(MostDiffsOnConsole).ToList();
         string[] evidence =
         [
             .. answer.Evidence.SelectMany(text => SummaryText.Wrap(" · ", text, width)),
-            .. answer.Diffs.Take(MostDiffsOnConsole).SelectMany(diff => diff.ToLines(ink, width)),
-            .. SummaryText.Wrap(" · ", NameMoreDiffs(answer.Diffs.Count - MostDiffsOnConsole), width),
+            .. diffs.SelectMany(diff => diff.ToLines(ink, width)),
+            .. SummaryText.Wrap(" · ", NameMoreDiffs(answer.Diffs.Count - diffs.Count), width),
         ];
         var failures = withTable ? ConsoleSummary.WriteTableApart(answer.Highlights with { MostRows = MostRows }, ink, width) : [];
-        var mark = answer.Tone switch { Tone.Good => '✓', Tone.Bad => '✗', _ => '!' };
+        var mark = answer.BadgeTone switch { Tone.Good => '✓', Tone.Bad => '✗', _ => '!' };
         return
         [
             .. evidence is [] ? [] : evidence.Prepend(""),
             .. SummaryText.ToLines(answer.Summary, failures, ink, width),
             .. SummaryText.Wrap(" ", answer.Scope, width).Select(ink.Faint),
-            $" {ink.Paint($"{mark} {answer.Badge.ToUpperInvariant()}", answer.Tone)}",
+            $" {ink.Paint($"{mark} {answer.Badge.ToUpperInvariant()}", answer.BadgeTone)}",
             .. folder is null ? [] : (string[])[LinkToPage(folder, ink)],
         ];
     }

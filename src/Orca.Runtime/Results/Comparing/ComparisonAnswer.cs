@@ -34,7 +34,6 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 
     public override Tone Tone => comparison.Finding switch
     {
-        _ when comparison is { ExitCode: ExitCode.Passed, Warnings.Count: > 0 } => Tone.Doubtful,
         _ when IsUnproven => Tone.Plain,
         Finding.Same or Finding.SameWork or Finding.AcceptedWork => Tone.Good,
         Finding.CannotTell => Tone.Plain,
@@ -49,7 +48,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     {
         get
         {
-            var summary = ResultSummary.Of(Sentence, comparison.Warnings);
+            var summary = ResultSummary.Of(Sentence, [.. comparison.Warnings.Where(warning => !IsExpected(warning))]);
             var advice = Notes.FirstOrDefault(note => note.StartsWith(CountWording.IfIntended, StringComparison.Ordinal));
             return summary with
             {
@@ -183,12 +182,16 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
                 CountTables.ToCell(row.Kind, before), CountTables.ToCell(row.Kind, after),
                 change is null ? null : Cell.Figure(Signed(change), change), null,
                 new(WordOf(row), ToneOf(row.Finding)),
-                row.Cause?.Method is { } method ? new(method) : null,
+                row.Cause?.Method is { } method ? new(CountText.LineOf(method)) { Html = new(Markup.Escape(method)) } : null,
             ],
         };
     }
 
     private bool IsUnproven => comparison is { Finding: Finding.SameWork, Work: { } rows } && rows.Any(row => row.IsUnproven);
+
+    // Other SQL is no surprise on endpoints whose lower or accepted counts are the result.
+    private bool IsExpected(string warning) => comparison.ChangedSql is { } sql && warning == SqlChanges.Summarize(sql)
+        && sql.SelectMany(change => change.Endpoints).All(name => WorkRows.Any(row => row.Name == name && row.Finding > Finding.SameWork));
 
     private bool HasHook => comparison.Baseline.Concat(comparison.Candidate).All(run => run.Work is { HasHook: true });
 

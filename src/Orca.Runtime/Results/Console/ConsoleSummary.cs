@@ -24,7 +24,9 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         // The result comes after the tables, because a terminal shows the last lines.
         _lines.AddRange(SummaryText.ToLines(ResultSummary.Of(report), failures, ink, width));
         _lines.AddRange(report.Links.Select(link => $" {Column.OneLine(link)}"));
-        _lines.Add($" {ink.Verdict(report.Verdict)}  {ink.Faint(Column.Fit(Column.OneLine(report.Name), width - 11))}");
+        var warned = report.Sentence.IsWarning ? " with a warning" : "";
+        var name = Column.Fit(Column.OneLine(report.Name), width - 11 - warned.Length);
+        _lines.Add($" {ink.Verdict(report.Verdict)}{ink.Doubtful(warned)}  {ink.Faint(name)}");
         if (report.Folder is { } folder)
         {
             _lines.Add(ink.Link(Path.Combine(Here(folder), Files.ReportFiles.PageName), Path.Combine(folder, Files.ReportFiles.PageName)));

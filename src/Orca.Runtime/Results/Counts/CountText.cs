@@ -38,6 +38,9 @@ internal static class CountText
     /// <summary>Returns a method without its line, which moves from build to build.</summary>
     public static string? WithoutLine(string? method) => method?.Split(" (")[0];
 
+    /// <summary>Returns only the file and the line of a method, if it has them.</summary>
+    public static string LineOf(string method) => method.Split(" (") is [_, var line] ? line.TrimEnd(')') : method;
+
     /// <summary>Keeps the few items that make up most of the work, the largest first.</summary>
     public static List<T> Largest<T>(IEnumerable<T> items, Func<T, double> size)
     {

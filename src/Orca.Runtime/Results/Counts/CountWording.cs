@@ -56,12 +56,12 @@ internal static partial class CountWording
         var count = judge.Compared.Count(endpoint => names.Contains(endpoint.Name));
         var change = gravest.Finding switch
         {
-            Finding.MoreWork => "more work than in the baseline",
-            Finding.LessWork => "less work than in the baseline",
-            Finding.AcceptedWork => "more work than in the baseline, and each rise is accepted",
+            Finding.MoreWork => "do more work than in the baseline",
+            Finding.LessWork => "have lower counts than in the baseline",
+            Finding.AcceptedWork => "do more work than in the baseline, and each rise is accepted",
             _ => null,
         };
-        return count < 2 || change is null ? gravest.Text : $"{count} of {judge.Compared.Count} endpoints do {change}. {gravest.Text}";
+        return count < 2 || change is null ? gravest.Text : $"{count} of {judge.Compared.Count} endpoints {change}. {gravest.Text}";
     }
 
     /// <summary>Describes each change once. Its further costs, and further endpoints with the same cause, are only listed.</summary>

@@ -146,6 +146,18 @@ public sealed class CostComparisonTests
         Assert.Contains("Removed `LIMIT @p`.", AnswerText.ToMarkdown(answer), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("a", 0)]
+    [InlineData("a c", 1)]
+    public void Of_OtherSql_IsAWarningUnlessTheCountsShowIt(string queries, int warnings)
+    {
+        var answer = new ComparisonAnswer(Compare(Running("a", "b"), Running(queries.Split(' '))));
+
+        Assert.EndsWith("The SQL of GET /orders has changed.", answer.Sentence, StringComparison.Ordinal);
+        Assert.Equal(warnings, answer.Summary.Warnings.Count);
+        Assert.StartsWith(warnings == 0 ? "✅" : "⚠️", AnswerText.ToMarkdown(answer), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Of_ParameterIsRenamed_ShowsNoChange() => Assert.Empty(Compare(Running("SELECT @id"), Running("SELECT @key")).ChangedSql!);
 

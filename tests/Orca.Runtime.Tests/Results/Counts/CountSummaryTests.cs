@@ -25,7 +25,7 @@ public sealed class CountSummaryTests
         Assert.StartsWith(failing is [] ? "passed" : "failed", answer.Badge, StringComparison.Ordinal);
         var rows = answer.Highlights.Rows.Where(row => row.Mark is not null).ToList();
         Assert.Equal(failing, rows.Select(row => row.Cells[0]!.Text));
-        Assert.All(rows, row => Assert.Equal("Orders.Load (Orders.cs:18)", row.Cells[^1]?.Text));
+        Assert.All(rows, row => Assert.Equal("Orders.cs:18", row.Cells[^1]?.Text));
         var counted = $"{failing.Count} of {queries.Length} endpoints do more work than in the baseline.";
         Assert.Equal(failing.Count > 1, answer.Summary is { Details: "" } summary && summary.Headline == counted);
         Assert.DoesNotContain(" 0%", string.Concat(AnswerText.ToLines(answer, null, true, new(false), 100)), StringComparison.Ordinal);

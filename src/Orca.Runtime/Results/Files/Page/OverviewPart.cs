@@ -10,7 +10,8 @@ internal static class OverviewPart
         // The advice for a time that was too long already names the slow part, by the statistic that failed.
         var sentence = report.Sentence;
         var namesSlowest = sentence.AdviceCode is "look-at-step" or "look-at-endpoint";
-        var namesErrors = sentence.Code is "iterations-failed" or "requests-failed" or "rows-ran-out";
+        var namesErrors = sentence.Code is "iterations-failed" or "requests-failed" or "rows-ran-out"
+            && RequestText.Failures(report) is not [_, _, ..];
         return
         [
             ("Slowest", namesSlowest ? sentence.Advice : DescribeSlowest(report)),
