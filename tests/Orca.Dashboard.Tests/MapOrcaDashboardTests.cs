@@ -18,7 +18,8 @@ public sealed class MapOrcaDashboardTests : HostedDashboard
     public Task PublicApi_AsBuilt_MatchesSnapshot() => Verify(PublicApi.Of(typeof(DashboardOptions).Assembly));
 
     [Fact]
-    public void LogEvents_InTheLibrary_HaveUniqueIdsInTheirRange() => Faults.None(LogEvents.FaultsIn(typeof(DashboardOptions).Assembly));
+    public void LogEvents_InTheLibrary_HaveUniqueIdsInTheirRange() =>
+        Faults.None(LogEvents.FaultsIn(typeof(DashboardOptions).Assembly, typeof(IOrcaRunner).Assembly));
 
     [Fact]
     public async Task Token_OfTheDashboard_DoesNotReplaceTheSignIn() => Assert.Equal(401, await StatusOfAsync("GET ./"));

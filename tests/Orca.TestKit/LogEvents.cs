@@ -8,6 +8,9 @@ public static class LogEvents
 {
     private const int RangeSize = 100;
 
+    // Released events keep their numbers when their code moves to another area.
+    private static readonly int[] Moved = [1902, 1903, 1904];
+
     private static readonly Dictionary<string, int[]> RangeStarts = new()
     {
         ["Orca.Runs"] = [1000, 1100],
@@ -47,7 +50,8 @@ public static class LogEvents
                 faults.Add($"{name} is the name of two events.");
             }
 
-            if (!RangesOf(type).Any(start => attribute.EventId >= start && attribute.EventId < start + RangeSize))
+            if (!Moved.Contains(attribute.EventId)
+                && !RangesOf(type).Any(start => attribute.EventId >= start && attribute.EventId < start + RangeSize))
             {
                 faults.Add($"{name} has the id {attribute.EventId}, outside the range of its area.");
             }
