@@ -12,6 +12,11 @@ internal sealed record ServiceSettings(string Path)
     /// <summary>Gets the shell command that runs before each start, or null.</summary>
     public string? Prepare { get; init; }
 
+    /// <summary>Gets the shell command that runs whenever the service has become ready, or null.</summary>
+    public string? Seed { get; init; }
+
+    public bool HasCommand => Prepare is not null || Seed is not null;
+
     /// <summary>Gets the path that must respond without an error before the load, or null if any response will do.</summary>
     public string? ReadyPath { get; init; }
 

@@ -24,5 +24,8 @@ internal sealed class HookEvents : EventSource
     [Event(HookProtocol.FailureEvent)]
     public void Failure(string exceptionType) => WriteEvent(HookProtocol.FailureEvent, exceptionType);
 
+    [Event(HookProtocol.MigrationsEvent)]
+    public void Migrations(string unknown) => WriteEvent(HookProtocol.MigrationsEvent, unknown);
+
     protected override void OnEventCommand(EventCommandEventArgs command) => _session++;
 }

@@ -6,6 +6,7 @@ internal static class HookProtocol
     public const string Variable = "DOTNET_STARTUP_HOOKS";
     public const string Provider = "Orca-Hook";
     public const int RequestEvent = 1, CommandEvent = 2, PlanEvent = 3, FailureEvent = 4;
+    public const int MigrationsEvent = 9;
     public const long UnknownRows = -1;
 
     /// <summary>Stands for the rows of a command that writes, has failed, or has no reader.</summary>

@@ -12,10 +12,11 @@ internal sealed class ServiceObserver(HookEvents events) : IObserver<DiagnosticL
     private static readonly HashSet<string> Wanted =
     [
         Request, $"{Request}.Start", $"{Request}.Stop", $"{Command}CommandExecuting", $"{Command}CommandExecuted", $"{Command}CommandError",
-        $"{Command}CommandCanceled", $"{Command}DataReaderClosing", $"{Command}DataReaderDisposing",
+        $"{Command}CommandCanceled", $"{Command}DataReaderClosing", $"{Command}DataReaderDisposing", MigrationHistory.Opened,
     ];
 
     private readonly QueryPlans _plans = new(events);
+    private readonly MigrationHistory _migrations = new(events);
 
     public void OnNext(DiagnosticListener value)
     {
@@ -59,6 +60,9 @@ internal sealed class ServiceObserver(HookEvents events) : IObserver<DiagnosticL
                 break;
             case $"{Request}.Stop":
                 RequestBytes.End(activity.TraceId.ToHexString());
+                break;
+            case MigrationHistory.Opened:
+                _migrations.ReadOnce(data);
                 break;
             default:
                 var before = GC.GetAllocatedBytesForCurrentThread();

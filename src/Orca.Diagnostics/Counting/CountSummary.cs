@@ -58,6 +58,7 @@ internal sealed class CountSummary
             Gaps = [.. gaps.Concat(why is null ? [] : [new(why, WorkKind.Allocated)]).Distinct()],
             HasHook = _tally.HasHook,
             Uncounted = NullIfEmpty(_completeness.ListUncountedStores()),
+            UnknownMigrations = _completeness.Instances.Select(instance => instance.UnknownMigrations).OfType<string[]>().FirstOrDefault(),
             BackgroundQueries = SumIfKnown(instance => instance.BackgroundQueries),
             Notes = NullIfEmpty(_completeness.ListDoubts()),
         };

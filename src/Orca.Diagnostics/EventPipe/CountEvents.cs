@@ -204,6 +204,7 @@ internal sealed class CountEvents(Feed feed)
             OptimizedMethods = methods.Optimized,
             BackgroundQueries = hasHub ? null : Background.Queries,
             NewTimers = Background.NewTimers,
+            UnknownMigrations = Hook.UnknownMigrations,
             Stores = [.. OtherStores.FindUsed(methods)],
             BlockingSites = Hook.HasReported ? [.. _sites.FindBlocking(methods.FindCaller)] : null,
         });

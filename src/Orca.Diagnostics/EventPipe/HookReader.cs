@@ -17,6 +17,9 @@ internal sealed class HookReader(Feed feed)
     /// <summary>Gets the type of the hook's first exception, or null.</summary>
     public string? Failure { get; private set; }
 
+    /// <summary>Gets the migrations that the database has and the build lacks, or null if the hook has read no history.</summary>
+    public string[]? UnknownMigrations { get; private set; }
+
     /// <summary>Notes the start of one of EF Core's commands. The hook reports its rows under the same ID.</summary>
     public void BeginCommand(string id, string trace, TargetSpan query) => _commands[id] = new(trace, query);
 
@@ -40,6 +43,9 @@ internal sealed class HookReader(Feed feed)
                 break;
             case HookProtocol.FailureEvent:
                 Failure ??= TargetText.Name(Text(0));
+                break;
+            case HookProtocol.MigrationsEvent:
+                UnknownMigrations = [.. Text(0).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(id => PlainText.OneLine(id))];
                 break;
         }
 

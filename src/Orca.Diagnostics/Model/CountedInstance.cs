@@ -30,6 +30,9 @@ internal sealed record CountedInstance(ImmutableArray<CodeSite> Sites, Immutable
     /// <summary>Gets the stores whose clients have run, of those that can lack spans. A watcher of 2.5 sends null.</summary>
     public string[]? Stores { get; init; }
 
+    /// <summary>Gets the migrations that its database has and its build lacks, or null if the hook has read no history.</summary>
+    public string[]? UnknownMigrations { get; init; }
+
     /// <summary>Gets the queries behind <see cref="TargetSpan.Statement"/>. A watcher of 2.5 sends null.</summary>
     public Statement[]? Statements { get; init; }
 

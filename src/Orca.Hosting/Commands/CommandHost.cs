@@ -35,13 +35,15 @@ internal static class CommandHost
     /// <param name="add">Adds tests or sinks.</param>
     /// <param name="series">The series that a program's code asks for.</param>
     /// <param name="service">The service that a program's code names.</param>
+    /// <param name="testFile">The file of the test, if it has one.</param>
     public static Outcome<IHost> BuildLeader(
         ParseResult? parsed,
         bool isSwarm,
         Action<OrcaOptions>? configure = null,
         Action<OrcaLeaderBuilder>? add = null,
         IRunSeries? series = null,
-        ServiceSettings? service = null)
+        ServiceSettings? service = null,
+        string? testFile = null)
     {
         service = ServiceOptions.Read(parsed, service);
         if (parsed is not null)
@@ -51,7 +53,7 @@ internal static class CommandHost
                 return unfit;
             }
 
-            series = SeriesOptions.Read(parsed, series);
+            series = SeriesOptions.Read(parsed, series, testFile);
             TerminalWriter.Install();
         }
 
@@ -78,7 +80,7 @@ internal static class CommandHost
             }
         }
 
-        AddLaunchers(builder.Services, series, service);
+        AddLauncher(builder.Services, series, service);
         add?.Invoke(leader);
         if (parsed is not null && AddPackages(parsed, leader, builder.Configuration) is { } missing)
         {
@@ -161,20 +163,16 @@ internal static class CommandHost
     public static Problem? AddElasticsearch(ParseResult parsed, OrcaLeaderBuilder leader) =>
         OptionalPackage.Elasticsearch.AddTo(leader, ("Url", parsed.Get(RunOptions.Elastic)), ("Kibana", parsed.Get(RunOptions.Kibana)));
 
-    private static void AddLaunchers(IServiceCollection all, IRunSeries? series, ServiceSettings? service)
+    private static void AddLauncher(IServiceCollection all, IRunSeries? series, ServiceSettings? service)
     {
         if (series is not null)
         {
-            all.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series)
-                .AddSingleton<SeriesLauncher>()
-                .AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
+            all.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series);
         }
 
-        // The later registration wins, and runs the series itself.
-        if (service is not null)
+        if (series is not null || service is not null)
         {
-            all.AddSingleton<ServiceLauncher>()
-                .AddSingleton<LeadSeries>(services => services.GetRequiredService<ServiceLauncher>().RunAsync);
+            all.AddSingleton<SeriesLauncher>().AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
         }
     }
 

@@ -33,6 +33,7 @@ internal static class OptionUses
         WarnIf(series is CapacitySeries, "a search chooses its own load", [Rate, Users, Iterations, For]);
         WarnIf(series is LeakSeries, "a test for leaks runs rounds of iterations", [Rate, For, Threshold, CountWork, DiagnoseOtlp]);
         WarnIf(series is ComparisonSeries && !hasRevision, "the baseline isn't a git revision", ServiceOptions.Baseline);
+        WarnIf(!options.CountWork, "the comparison has no --count-work", SeriesOptions.Counts);
         WarnIf(hasNoPackage && !options.WatchesTarget, NoPackage, RunOptions.Packages);
         WarnIf(!host.HasStore, NoStore, [Kibana]);
         WarnIf(host.IsLocalProgram && parsed.Get(Quorum) != $"{options.Drones}", "a local program uses all its --drones", [Quorum]);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Orca.Hosting.Series;
 using Orca.Results;
+using Orca.Results.Counts;
 
 namespace Orca.Hosting.Commands;
 
@@ -37,6 +38,12 @@ internal static class SeriesOptions
         Check = text => Change(new(), text) is null ? "isn't a difference. Write a share such as 5%, or a time such as 2ms." : null,
     };
 
+    public static readonly CommandOption Accept = new(
+        "--accept", null, "Accept the counts that have risen: write their limits into a file beside the test, such as shop.accepted.txt.");
+
+    public static readonly CommandOption AllowUnknownQueries = new(
+        CountTerms.AllowOption, null, "If Orca can't count the queries, as with Dapper on SQLite, compare the other counts.");
+
     public static readonly CommandOption Until = new(
         "--until",
         "conditions",
@@ -60,7 +67,8 @@ internal static class SeriesOptions
         };
 
     public static readonly CommandOption[] LeakRounds = [Iterations, Users];
-    public static readonly CommandOption[] Comparison = [Against, Rounds, Within, .. ServiceOptions.Baseline];
+    public static readonly CommandOption[] Counts = [Accept, AllowUnknownQueries];
+    public static readonly CommandOption[] Comparison = [Against, Rounds, Within, .. Counts, .. ServiceOptions.Baseline];
     public static readonly CommandOption[] Search = [Until, Scenario, From, Max, For];
 
     private static Problem NoBaseline => new("'--against' names no baseline.")
@@ -91,7 +99,7 @@ internal static class SeriesOptions
         : null;
 
     /// <summary>Reads the series that valid options ask for, or null. They override a program's code.</summary>
-    public static IRunSeries? Read(ParseResult parsed, IRunSeries? inCode)
+    public static IRunSeries? Read(ParseResult parsed, IRunSeries? inCode, string? testFile = null)
     {
         if (parsed.CommandResult.Command.Name == Find)
         {
@@ -104,15 +112,21 @@ internal static class SeriesOptions
         }
 
         var comparison = inCode as ComparisonSeries;
-        return parsed.Has(RunOptions.Once) ? null : (parsed.Get(Against) ?? comparison?.Baseline) is { } baseline ? ReadComparison(parsed, baseline, comparison) : inCode;
+        var baseline = parsed.Get(Against) ?? comparison?.Baseline;
+        var series = baseline is null ? inCode : ReadComparison(parsed, baseline, testFile, comparison);
+        return parsed.Has(RunOptions.Once) ? null : series;
     }
 
-    public static ComparisonSeries ReadComparison(ParseResult parsed, string baseline, ComparisonSeries? inCode = null) =>
+    public static ComparisonSeries ReadComparison(ParseResult parsed, string baseline, string? testFile, ComparisonSeries? inCode = null) =>
         new(baseline,
             parsed.Get(Rounds) is { } rounds ? CommandOption.Read<int>(rounds) : inCode?.Rounds ?? CountRounds(parsed),
             ReadTolerance(parsed, inCode?.Tolerance))
         {
             HasGivenRounds = parsed.Has(Rounds) || inCode?.HasGivenRounds == true,
+            TestFile = testFile,
+            AcceptedFile = Path.ChangeExtension(Path.GetRelativePath(".", testFile ?? "orca"), ".accepted.txt"),
+            Accepts = parsed.Has(Accept),
+            AllowsUnknownQueries = parsed.Has(AllowUnknownQueries),
         };
 
     // The comparison of two checkouts leaves the option to their tests.

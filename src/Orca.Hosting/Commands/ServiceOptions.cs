@@ -12,20 +12,27 @@ internal static class ServiceOptions
     };
 
     public static readonly CommandOption Prepare = new(
-        "--prepare", "command", "A shell command to run before each start of the service, such as one that resets and seeds its database.")
+        "--prepare", "command", "A shell command to run before each start of the service, such as one that resets its database.")
     {
         IsPrivate = true,
     };
 
+    public static readonly CommandOption Seed = new(
+        "--seed", "command", "A shell command to run once the service is ready, to fill its database. ORCA_SERVICE_URL has its address.")
+    {
+        Check = text => text.All(char.IsAsciiDigit) ? "takes a command. For the seed of random numbers, write --set seed=NUMBER." : null,
+        IsPrivate = true,
+    };
+
     public static readonly CommandOption Variable =
-        new("--service-env", "name=value", "An environment variable for the service and for --prepare. Can be repeated.")
+        new("--service-env", "name=value", "An environment variable for the service, --prepare, and --seed. Can be repeated.")
         {
             Check = text => text.IndexOf('=') > 0 ? null : "has no value. Write it as name=value.",
             IsPrivate = true,
         };
 
     public static readonly CommandOption Ready =
-        new("--service-ready", "path", "Wait until this path responds without an error, such as /health. Default: any response.")
+        new("--service-ready", "path", "Wait until this path responds without an error, such as /health. Default: any response but 503.")
         {
             Check = text => ServiceSettings.IsValidReadyPath(text) ? null : "isn't a path. Write it as /health.",
         };
@@ -53,7 +60,7 @@ internal static class ServiceOptions
     };
 
     public static readonly CommandOption[] Baseline = [BaselineCache, BaselineSettings];
-    public static readonly CommandOption[] All = [Service, Prepare, Variable, Ready, Timeout];
+    public static readonly CommandOption[] All = [Service, Prepare, Seed, Variable, Ready, Timeout];
 
     /// <summary>Reads the service that valid options name, or null. They override a program's code, as <c>--target</c> does.</summary>
     public static ServiceSettings? Read(ParseResult? parsed, ServiceSettings? inCode)
@@ -73,6 +80,7 @@ internal static class ServiceOptions
         return new(path)
         {
             Prepare = parsed.Get(Prepare) ?? settings.Prepare,
+            Seed = parsed.Get(Seed),
             ReadyPath = parsed.Get(Ready) ?? settings.ReadyPath,
             Timeout = parsed.Get(Timeout) is { } time ? CommandOption.Read<TimeSpan>(time) : settings.Timeout,
             Variables = settings.Variables.SetItems(pairs),
@@ -99,10 +107,7 @@ internal static class ServiceOptions
             };
         }
 
-        // The comparison of two checkouts gives both the same arguments.
-        return Environment.GetEnvironmentVariable(OrcaOptions.WatchedBeforeVariable) is not null && Path.IsPathRooted(parsed.Get(Service))
-            ? new("Both checkouts would start the same service.") { Advice = "Give --service a relative path." }
-            : null;
+        return null;
     }
 
     private static string? CheckPath(string text) => string.IsNullOrWhiteSpace(text) || text.Contains('\0') ? "isn't a path." : null;

@@ -455,7 +455,8 @@ public sealed partial class LoadTest
 
     private Outcome<IHost> BuildHost(ParseResult? parsed, ProgramRun run, Action<OrcaLeaderBuilder>? results)
     {
-        return CommandHost.BuildLeader(parsed, parsed?.Has(RunOptions.Redis) == true, Configure, (leader => leader.Services.AddSingleton<ITestSource>(run)) + results, _series, _service);
+        var add = (leader => leader.Services.AddSingleton<ITestSource>(run)) + results;
+        return CommandHost.BuildLeader(parsed, parsed?.Has(RunOptions.Redis) == true, Configure, add, _series, _service, EntryPointFile);
 
         void Configure(OrcaOptions options)
         {

@@ -39,7 +39,7 @@ internal sealed class ChangeCoverage(ComparedBuilds builds, DiagnosticsPackage d
         _ran.UnionWith(_changed.Where(method => method.HasRun).Select(method => method.Id));
     }
 
-    /// <summary>Returns a note for the result, or null if no method is known to have changed.</summary>
+    /// <summary>Returns a sentence for the result, or null if no method is known to have changed.</summary>
     public string? Describe()
     {
         if (_problem is not null)

@@ -3,6 +3,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Comparing;
 using Orca.Results.Console;
+using Orca.Results.Counts;
 using Orca.Results.Findings;
 using Orca.Results.Text;
 
@@ -22,14 +23,19 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
 
     private const string Uncounted = "uncounted";
 
-    /// <summary>Runs one side, and stores its report below a folder.</summary>
-    public delegate Task<LoadTestResult> RunSide(Turn turn, string folder);
-
     /// <summary>Gets whether the user has chosen the number of rounds.</summary>
     public bool HasGivenRounds { get; init; }
 
-    /// <summary>Gets what is special if Orca starts each side for each run, or null.</summary>
-    public Restarts? Restarts { get; init; }
+    /// <summary>Gets the file of the test, or null if it has none, as with a URL or a package.</summary>
+    public string? TestFile { get; init; }
+
+    /// <summary>Gets the path of the file of accepted rises, or null without a command line.</summary>
+    public string? AcceptedFile { get; init; }
+
+    /// <summary>Gets whether to add the rises that it finds to that file.</summary>
+    public bool Accepts { get; init; }
+
+    public bool AllowsUnknownQueries { get; init; }
 
     public bool HasAddress => IsAddress(Baseline);
 
@@ -44,26 +50,33 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
 
         var other = tests?.Retarget(plan, new(Baseline)) ?? plan with { Target = new(Baseline) };
         output.WriteLine(Redaction.HideCredentials($"Comparing {plan.Target} with the baseline {Baseline}"));
-        return RunAsync(plan.Name, plan.Duration, (turn, folder) => run(turn.Rows.AddTo(turn.IsBaseline ? other : plan), folder), output);
+        return RunAsync(plan.Name, plan.Duration, new(new UrlSide(other, run), new UrlSide(plan, run)), output);
     }
 
     /// <summary>Runs all rounds. The first run is expected to take some time, and each later one as long as the last.</summary>
-    public async Task<LoadTestResult> RunAsync(string name, TimeSpan expected, RunSide run, SeriesOutput output)
+    public async Task<LoadTestResult> RunAsync(string name, TimeSpan expected, SidePair sides, SeriesOutput output)
     {
-        if (!output.CreateFolder(name, "compare").TryGet(out var folder, out var problems))
+        if (sides.Check() is { } unfit)
+        {
+            return new(ExitCode.BadInput, null, [unfit]);
+        }
+
+        if (!ReadTerms().TryGet(out var terms, out var problems)
+            || !output.CreateFolder(name, "compare").TryGet(out var folder, out problems))
         {
             return new(ExitCode.BadInput, null, problems);
         }
 
-        var rounds = new ComparisonRounds(Rounds, Tolerance, Restarts);
+        var rounds = new ComparisonRounds(Rounds, Tolerance, sides.Baseline.Restarts);
         int? stopped = null;
         while (rounds.Next is { } turn)
         {
-            var (side, later) = (turn.IsBaseline ? "baseline" : "new", (2 * Rounds) + 1 - turn.Number);
-            var title = $"{(turn.Round == 0 ? "warm-up" : $"{turn.Round} of {Rounds}"),-8} {side,-9}";
-            var running = run(turn, Path.Combine(folder, turn.Round == 0 ? Uncounted : side));
+            var (side, label) = turn.IsBaseline ? (sides.Baseline, "baseline") : (sides.Candidate, "new");
+            var later = (2 * Rounds) + 1 - turn.Number;
+            var title = $"{(turn.Round == 0 ? "warm-up" : $"{turn.Round} of {Rounds}"),-8} {label,-9}";
+            var running = side.RunAsync(turn, Path.Combine(folder, turn.Round == 0 ? Uncounted : label));
             var result = await output.WatchAsync(title, new(expected * (later + 1)), running).ConfigureAwait(false);
-            if (FindEarlyEnd(result, turn) is { } ended)
+            if (FindEarlyEnd(result, turn, sides) is { } ended)
             {
                 return ended;
             }
@@ -90,15 +103,47 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
             return output.GiveUp(folder, stopped.Value);
         }
 
-        var comparison = rounds.Conclude();
+        var (comparison, unsaved) = Conclude(rounds, sides, terms);
         var answer = new ComparisonAnswer(comparison);
         var finished = await output.FinishAsync(answer, folder, stopped ?? comparison.ExitCode).ConfigureAwait(false);
-        return finished with { Comparison = comparison };
+        return finished with { Comparison = comparison, Problems = [.. finished.Problems, .. unsaved] };
     }
 
-    // Later runs would meet what a crash or a failed teardown has left behind.
-    private static LoadTestResult? FindEarlyEnd(LoadTestResult result, Turn turn)
+    public Outcome<CountTerms> ReadTerms()
     {
+        AcceptedRises? accepted = null;
+        return AcceptedFile is null || AcceptedRises.Read(AcceptedFile).TryGet(out accepted, out var problems)
+            ? new CountTerms { Accepted = accepted, AllowsUnknownQueries = AllowsUnknownQueries }
+            : problems;
+    }
+
+    private (RunComparison Comparison, IEnumerable<Problem> Unsaved) Conclude(ComparisonRounds rounds, SidePair sides, CountTerms terms)
+    {
+        var comparison = sides.Explain(rounds.Conclude(terms));
+        var rows = comparison.Work ?? [];
+        if (!Accepts || rounds.Next is not null || comparison.Finding != Finding.MoreWork || rows.All(row => row.ToAccept is null))
+        {
+            return (comparison, []);
+        }
+
+        if (!terms.Accepted!.Add(rows).TryGet(out var accepted, out var problems))
+        {
+            return (comparison, problems);
+        }
+
+        comparison = sides.Explain(rounds.Conclude(terms with { Accepted = accepted }));
+        return (comparison.Warn($"Orca has written the new limits into {accepted.Path}. Commit that file."), []);
+    }
+
+    private static LoadTestResult? FindEarlyEnd(LoadTestResult result, Turn turn, SidePair sides)
+    {
+        // Only a run shows which service the code of a checkout's test starts.
+        if (sides.Check() is { } unfit)
+        {
+            return new(ExitCode.BadInput, null, [unfit]);
+        }
+
+        // Later runs would meet what a crash or a failed teardown has left behind.
         var (exitCode, of) = turn.IsBaseline ? (ExitCode.Invalid, "baseline") : (ExitCode.Failed, "new build");
         if (result.Problems.Any(problem => problem.Code == ProblemCode.ServiceExited))
         {

@@ -23,7 +23,7 @@ internal sealed partial class BaselineSettings
     public static async Task<Outcome<BaselineSettings>> ChooseAsync(
         GitRepository git, string commit, ServiceProject project, ServiceSettings service, CancellationToken ct)
     {
-        var changes = await new SettingsFiles(service.Prepare is not null).ListChangesAsync(git, commit, ct).ConfigureAwait(false);
+        var changes = await new SettingsFiles(service.HasCommand).ListChangesAsync(git, commit, ct).ConfigureAwait(false);
         var secrets = await FindOtherSecretsAsync(git, commit, project, ct).ConfigureAwait(false);
         changes.AddRange(secrets is null ? [] : [secrets.Change]);
         if (service.BaselineSettings is null && changes.FindAll(change => change.State == SettingsState.Uncommitted) is [_, ..] edits)
@@ -61,7 +61,7 @@ internal sealed partial class BaselineSettings
 
         try
         {
-            var changes = await new SettingsFiles(service.Prepare is not null).ListChangesAsync(git, "HEAD", ct).ConfigureAwait(false);
+            var changes = await new SettingsFiles(service.HasCommand).ListChangesAsync(git, "HEAD", ct).ConfigureAwait(false);
             return changes.FindAll(IsLacking) is [_, ..] edits
                 ? Reject(edits, $"Make the same changes in that checkout, or add {ToKeep}")
                 : null;
@@ -78,7 +78,7 @@ internal sealed partial class BaselineSettings
 
             // If both checkouts have an ignored file, the user has set up each.
             return change.State == SettingsState.Ignored
-                ? service.Prepare is not null && !File.Exists(other)
+                ? service.HasCommand && !File.Exists(other)
                 : HashOf(Read(own)) != HashOf(Read(other));
         }
     }

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
+using Orca.Results.Comparing;
 using Orca.Runs.Workers.Child;
 
 namespace Orca.Hosting.Services;
@@ -20,7 +21,7 @@ internal sealed record GitRepository(string Root, string Prefix)
     };
 
     private const string Unshallow = "Run 'git fetch --unshallow origin \"+refs/heads/*:refs/remotes/origin/*\"'. "
-        + "In GitHub Actions, give actions/checkout 'fetch-depth: 0'.";
+        + "In GitHub Actions, give actions/checkout 'fetch-depth: 0'. In Azure Pipelines, give the checkout step 'fetchDepth: 0'.";
 
     private static readonly string[] Sources = ["*.cs", "*.fs", "*.vb", "*.razor", "*.cshtml"];
 
@@ -66,7 +67,8 @@ internal sealed record GitRepository(string Root, string Prefix)
                 return new BaselineCommit(commit, name);
             }
 
-            if (await ReadAsync(["merge-base", "HEAD", commit], ct).ConfigureAwait(false) is { } mergeBase)
+            var upstream = await FindUpstreamAsync(reference, ct).ConfigureAwait(false);
+            if (await ReadAsync(["merge-base", "HEAD", commit, upstream ?? commit], ct).ConfigureAwait(false) is { } mergeBase)
             {
                 return new BaselineCommit(mergeBase, mergeBase == commit ? name : $"the merge base with {name}");
             }
@@ -84,54 +86,15 @@ internal sealed record GitRepository(string Root, string Prefix)
             };
     }
 
-    /// <summary>Checks a commit and its submodules out into a new clone, which borrows this repository's objects.</summary>
-    public async Task<Problem?> CheckOutAsync(string commit, string folder, CancellationToken ct)
-    {
-        // A partial clone downloads the files that it lacks as it compares them.
-        await ReadAsync(["diff-tree", "-r", "--shortstat", commit, "HEAD"], ct).ConfigureAwait(false);
-        string[][] steps =
-        [
-            ["clone", "--quiet", "--shared", "--no-checkout", "--template=", "--config", "core.longpaths=true", "--", Root, "."],
-
-            // The clone of a shallow repository borrows nothing, and has only its branches.
-            ["fetch", "--quiet", "--update-shallow", "--no-recurse-submodules", "--", Root, commit],
-            ["checkout", "--quiet", "--no-recurse-submodules", "--detach", commit],
-        ];
-        Directory.CreateDirectory(folder);
-        foreach (var step in steps)
-        {
-            var command = new GuardedCommand("git", ["-c", "core.hooksPath=.git/none", .. step], folder) { Variables = Variables };
-            if (await GuardedProcess.RunAsync(command, Explain, ct).ConfigureAwait(false) is { } problem)
-            {
-                return problem;
-            }
-        }
-
-        var entries = await ListAsync(["ls-tree", "-r", "-z", "--full-tree", commit], ct).ConfigureAwait(false);
-        foreach (var entry in entries.Select(line => line.Split([' ', '\t'], 4)))
-        {
-            if (entry is [_, "commit", var pinned, var path]
-                && await FindSubmoduleAsync(path, ct).ConfigureAwait(false) is { } submodule
-                && await submodule.CheckOutAsync(pinned, Path.Combine(folder, path), ct).ConfigureAwait(false) is { } problem)
-            {
-                return problem;
-            }
-        }
-
-        return null;
-
-        Problem Explain(ProcessLog log) =>
-            log.Explain($"Git can't check out {commit[..7]} of {Root}. If that commit is missing, run 'git fetch' there.");
-    }
-
-    /// <summary>Lists the source files in which the working tree differs from a commit.</summary>
+    /// <summary>Lists the source files in which the working tree differs from a commit, except migrations, which no request runs.</summary>
     public async Task<List<ChangedFile>> ListChangesAsync(string commit, CancellationToken ct)
     {
         // Unlike 'git diff', this never refreshes the index, and no setting changes its format.
         string[] diff = ["diff-index", "--patch", "--unified=1", "--find-renames", "--ignore-all-space", commit, "--", .. Sources];
         var patch = await ReadAsync(["-c", "core.quotePath=false", .. diff], ct).ConfigureAwait(false);
         var added = await ListAsync(["ls-files", "-z", "--others", "--exclude-standard", "--", .. Sources], ct).ConfigureAwait(false);
-        var files = ChangedFile.ReadPatch(patch ?? "").Concat(added.Select(path => new ChangedFile(path, Lines: null)));
+        var files = ChangedFile.ReadPatch(patch ?? "").Concat(added.Select(path => new ChangedFile(path, Lines: null)))
+            .Where(file => !TreeDifference.IsMigration(file.Path));
         return [.. files.Select(file => file with { Path = Path.Combine(Root, file.Path) })];
     }
 
@@ -164,16 +127,16 @@ internal sealed record GitRepository(string Root, string Prefix)
         return id is null ? null : await ReadAsync(["rev-parse", "--verify", $"{id}^{{commit}}"], ct).ConfigureAwait(false);
     }
 
-    // Git keeps the repository of a submodule that the working tree no longer has. One that was never initialized stays empty.
-    private async Task<GitRepository?> FindSubmoduleAsync(string path, CancellationToken ct)
+    // 'git fetch' moves only the remote's branch, so HEAD can have branched off at a commit that the local one lacks.
+    private async Task<string?> FindUpstreamAsync(string reference, CancellationToken ct)
     {
-        if (Path.Exists(Path.Combine(Root, path, ".git")))
+        if (reference.Split('/', 3) is not [_, "heads", var branch])
         {
-            return new(Path.Combine(Root, path), "");
+            return null;
         }
 
-        var kept = Path.Combine(Root, $"{await ReadAsync(["rev-parse", "--git-path", $"modules/{path}"], ct).ConfigureAwait(false)}");
-        return File.Exists(Path.Combine(kept, "HEAD")) ? new(kept, "") : null;
+        var remote = await ReadAsync(["config", $"branch.{branch}.remote"], ct).ConfigureAwait(false) ?? "origin";
+        return await FindCommitAsync($"refs/remotes/{remote}/{branch}", ct).ConfigureAwait(false);
     }
 
     /// <summary>Returns the output of a command, or null if it fails.</summary>

@@ -3,28 +3,42 @@ using Orca.Runs.Workers.Child;
 
 namespace Orca.Hosting.Services;
 
-/// <summary>One start of a service. Disposing it ends the service, and what its preparation has left running.</summary>
+/// <summary>One start of a service. Disposing it ends the service, and what its commands have left running.</summary>
 internal sealed class RunningService(ServiceBuild build, ServiceEnvironment environment, TimeProvider clock) : IAsyncDisposable
 {
     public const string LogName = "service.log";
 
     private static readonly TimeSpan ExitTime = TimeSpan.FromSeconds(10);
 
-    private GuardedProcess? _preparation;
+    private readonly List<GuardedProcess> _commands = [];
     private GuardedProcess? _process;
     private Uri? _address;
 
     public int ProcessId => _process!.Id;
 
-    /// <summary>Prepares and starts the service, and returns its address once it responds.</summary>
+    /// <summary>Gets why the service may not be ready although it responds, or null.</summary>
+    public string? Warning { get; private set; }
+
+    /// <summary>Prepares and starts the service, seeds it once it responds, and returns its address.</summary>
     public async Task<Outcome<Uri>> StartAsync(CancellationToken ct)
     {
-        var settings = environment.Settings;
-        if (settings.Prepare is { } script && await PrepareAsync(script, ct).ConfigureAwait(false) is { } unprepared)
+        if (await RunCommandAsync("--prepare", environment.Settings.Prepare, ct).ConfigureAwait(false) is { } unprepared)
         {
             return unprepared;
         }
 
+        var started = await StartProcessAsync(ct).ConfigureAwait(false);
+        if (!started.TryGet(out _address, out var problems))
+        {
+            return problems;
+        }
+
+        return await RunCommandAsync("--seed", environment.Settings.Seed, ct).ConfigureAwait(false) is { } unseeded ? unseeded : _address;
+    }
+
+    private async Task<Outcome<Uri>> StartProcessAsync(CancellationToken ct)
+    {
+        var settings = environment.Settings;
         using var probe = new ServiceProbe(settings.ReadyPath, clock);
         var command = new GuardedCommand(build.Program.Command, [], build.Program.Folder)
         {
@@ -43,8 +57,14 @@ internal sealed class RunningService(ServiceBuild build, ServiceEnvironment envi
         {
             if (await probe.WaitAsync(_process, either.Token).ConfigureAwait(false) is { } outcome)
             {
-                return outcome.TryGet(out _address, out problems) ? _address : problems;
+                return outcome;
             }
+        }
+        catch (OperationCanceledException) when (!ct.IsCancellationRequested && probe.Unavailable is { } address)
+        {
+            // A gateway can answer 503 at its root for good.
+            Warning = $"{build.Title} still answers OPTIONS / with 503. To wait for another path, add --service-ready.";
+            return address;
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
@@ -96,33 +116,51 @@ internal sealed class RunningService(ServiceBuild build, ServiceEnvironment envi
     public async ValueTask DisposeAsync()
     {
         await (_process?.DisposeAsync() ?? default).ConfigureAwait(false);
-        await (_preparation?.DisposeAsync() ?? default).ConfigureAwait(false);
+        foreach (var command in _commands)
+        {
+            await command.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
-    private async Task<Problem?> PrepareAsync(string script, CancellationToken ct)
+    private async Task<Problem?> RunCommandAsync(string option, string? script, CancellationToken ct)
     {
+        if (script is null)
+        {
+            return null;
+        }
+
+        var variables = environment.ForPrepare();
+        variables["ORCA_SERVICE_URL"] = _address?.GetLeftPart(UriPartial.Authority);
         var shell = OperatingSystem.IsWindows()
             ? new GuardedCommand("cmd.exe", [], build.PrepareFolder) { CommandLine = $"/d /s /c \"{script}\"" }
             : new GuardedCommand("/bin/sh", ["-c", script], build.PrepareFolder);
-        var started = await GuardedProcess.StartAsync(shell with { Variables = environment.ForPrepare() }).ConfigureAwait(false);
-        if (!started.TryGet(out _preparation, out var problems))
+        var started = await GuardedProcess.StartAsync(shell with { Variables = variables }).ConfigureAwait(false);
+        if (!started.TryGet(out var command, out var problems))
         {
             return problems[0];
         }
 
-        var exitCode = await _preparation.Exited.WaitAsync(ct).ConfigureAwait(false);
+        _commands.Add(command);
+        var exitCode = await command.Exited.WaitAsync(ct).ConfigureAwait(false);
         if (exitCode == 0)
         {
             return null;
         }
 
-        await _preparation.DisposeAsync().ConfigureAwait(false);
-        return _preparation.Log.Explain($"'--prepare' failed for {build.Title} with exit code {exitCode}, in {build.PrepareFolder}.");
+        await command.DisposeAsync().ConfigureAwait(false);
+        return command.Log.Explain($"'{option}' failed for {build.Title} with exit code {exitCode}, in {build.PrepareFolder}.");
     }
 }
 
 /// <summary>A service that is ready to start.</summary>
 /// <param name="Title">What messages call it, such as <c>Shop</c> or <c>Shop at 1a2b3c4</c>.</param>
 /// <param name="Program">How to start it.</param>
-/// <param name="PrepareFolder">The folder in which <c>--prepare</c> runs.</param>
-internal sealed record ServiceBuild(string Title, ServiceProgram Program, string PrepareFolder);
+/// <param name="PrepareFolder">The folder in which <c>--prepare</c> and <c>--seed</c> run.</param>
+internal sealed record ServiceBuild(string Title, ServiceProgram Program, string PrepareFolder)
+{
+    /// <summary>Gets the commit of a baseline that Orca has checked out, or null.</summary>
+    public BaselineCommit? Commit { get; init; }
+
+    /// <summary>Gets what that checkout lacks, or null.</summary>
+    public string? Warning { get; init; }
+}

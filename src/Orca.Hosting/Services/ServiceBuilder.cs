@@ -1,3 +1,5 @@
+using Orca.Results.Comparing;
+
 namespace Orca.Hosting.Services;
 
 /// <summary>Builds a service from the working tree, and maybe its baseline, which stays reserved until this is disposed.</summary>
@@ -16,11 +18,13 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
         BuildAsync(project, project.Name, Environment.CurrentDirectory, ct);
 
     /// <summary>Builds both sides of a comparison with the folder of another checkout, or else with a git revision.</summary>
-    public async Task<Outcome<ComparedBuilds>> BuildBothAsync(string against, CancellationToken ct)
+    public async Task<Outcome<ComparedBuilds>> BuildBothAsync(string against, string? test, CancellationToken ct)
     {
         try
         {
-            var building = Directory.Exists(against) ? CompareWithFolderAsync(against, ct) : CompareWithRevisionAsync(against, ct);
+            var building = Directory.Exists(against)
+                ? CompareWithFolderAsync(against, test, ct)
+                : CompareWithRevisionAsync(against, test, ct);
             return await building.ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -31,7 +35,7 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
 
     public void Dispose() => _slot?.Dispose();
 
-    private async Task<Outcome<ComparedBuilds>> CompareWithFolderAsync(string folder, CancellationToken ct)
+    private async Task<Outcome<ComparedBuilds>> CompareWithFolderAsync(string folder, string? test, CancellationToken ct)
     {
         if (MirroredFile.Find(project.FullPath, folder) is not { } other || other.File == project.FullPath)
         {
@@ -48,13 +52,14 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
 
         say($"Comparing {project.Name} with the baseline {other.File}. {SameDatabase}");
         var title = $"{project.Name} in {folder}";
+        var difference = await TreeReader.CompareFoldersAsync(project.FullPath, other.File, settings, test, ct).ConfigureAwait(false);
         return (await BuildAsync(ct).ConfigureAwait(false)).TryGet(out var candidate, out var problems)
             && (await BuildAsync(new(other.File), title, other.Folder, ct).ConfigureAwait(false)).TryGet(out var baseline, out problems)
-                ? new ComparedBuilds(baseline, candidate, Commit: null, Changes: [])
+                ? new ComparedBuilds(baseline, candidate, Changes: [], difference)
                 : problems;
     }
 
-    private async Task<Outcome<ComparedBuilds>> CompareWithRevisionAsync(string revision, CancellationToken ct)
+    private async Task<Outcome<ComparedBuilds>> CompareWithRevisionAsync(string revision, string? test, CancellationToken ct)
     {
         if (!project.IsSource)
         {
@@ -78,26 +83,32 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
         var current = await GitRepository.FindAsync(Environment.CurrentDirectory, ct).ConfigureAwait(false);
         var here = current.TryGet(out var around, out _) && around.Root == git.Root ? around.Prefix : "";
         var changes = await git.ListChangesAsync(commit.Id, ct).ConfigureAwait(false);
+        var difference = await TreeReader.CompareAsync(git, commit.Id, settings, test, ct).ConfigureAwait(false);
         Outcome<ServiceBuild> built;
         using (await _cache.LockBuildsAsync(ct).ConfigureAwait(false))
         {
             built = await BuildAsync(project, project.Name, Path.Combine(git.Root, here), ct).ConfigureAwait(false);
         }
 
-        return built.TryGet(out var candidate, out problems)
-            && (await BuildCommitAsync(git, commit, files, here, ct).ConfigureAwait(false)).TryGet(out var baseline, out problems)
-                ? new ComparedBuilds(baseline, candidate, commit, changes)
-                : problems;
+        if (!built.TryGet(out var candidate, out problems))
+        {
+            return problems;
+        }
+
+        built = await BuildCommitAsync(git, commit, files, here, candidate.Program, ct).ConfigureAwait(false);
+        return built.TryGet(out var baseline, out problems) ? new ComparedBuilds(baseline, candidate, changes, difference) : problems;
     }
 
     private async Task<Outcome<ServiceBuild>> BuildCommitAsync(
-        GitRepository git, BaselineCommit commit, BaselineSettings files, string here, CancellationToken ct)
+        GitRepository git, BaselineCommit commit, BaselineSettings files, string here, ServiceProgram candidate, CancellationToken ct)
     {
         var title = $"{project.Name} at {commit.ShortId}";
         var cached = _slot!.Find(files.Hash);
-        var checkout = cached?.Checkout ?? _slot.Clear();
+
+        // Docker Compose names a project after its folder.
+        var checkout = cached?.Checkout ?? Path.Combine(_slot.Clear(), Path.GetFileName(git.Root));
         say(cached is null ? $"Building {title}" : $"{title} is already built.");
-        if (cached is null && await git.CheckOutAsync(commit.Id, checkout, ct).ConfigureAwait(false) is { } problem)
+        if (cached is null && await new GitClone(git, checkout).CheckOutAsync(commit.Id, ct).ConfigureAwait(false) is { } problem)
         {
             return problem;
         }
@@ -109,6 +120,12 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
             return new Problem($"Commit {commit} has no {path}.") { Advice = "Compare with a revision that has the service at this path." };
         }
 
+        var warning = await new GitClone(git, checkout).NameMissingFilesAsync(commit.ShortId, ct).ConfigureAwait(false);
+        if (warning is not null)
+        {
+            say(warning);
+        }
+
         files.CopyTo(checkout);
         var program = cached?.Program;
         if (program is null && !(await old.BuildAsync(title, project.Folder, ct).ConfigureAwait(false)).TryGet(out program, out var errors))
@@ -116,8 +133,14 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
             return errors;
         }
 
-        _slot.Keep(checkout, program, files.Hash);
-        return new ServiceBuild(title, program, Directory.CreateDirectory(Path.Combine(checkout, here)).FullName);
+        // The next build of the working tree would overwrite an assembly that both share.
+        if (warning is null && program.Assembly != candidate.Assembly)
+        {
+            _slot.Keep(checkout, program, files.Hash);
+        }
+
+        var folder = Directory.CreateDirectory(Path.Combine(checkout, here));
+        return new ServiceBuild(title, program, folder.FullName) { Commit = commit, Warning = warning };
     }
 
     private async Task<Outcome<ServiceBuild>> BuildAsync(ServiceProject service, string title, string prepareFolder, CancellationToken ct)
@@ -133,5 +156,5 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
     }
 }
 
-/// <summary>Both sides of a comparison. The commit and the changes are only known for a git revision.</summary>
-internal sealed record ComparedBuilds(ServiceBuild Baseline, ServiceBuild Candidate, BaselineCommit? Commit, List<ChangedFile> Changes);
+/// <summary>Both sides of a comparison. The changed lines are only known for a git revision.</summary>
+internal sealed record ComparedBuilds(ServiceBuild Baseline, ServiceBuild Candidate, List<ChangedFile> Changes, TreeDifference? Difference);

@@ -35,6 +35,9 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     /// <summary>Gets why the service isn't ready yet, as part of a sentence.</summary>
     public string State { get; private set; } = NoPort;
 
+    /// <summary>Gets the address that has answered 503 while no path was named, or null.</summary>
+    public Uri? Unavailable { get; private set; }
+
     /// <summary>Waits until the service responds, and returns its address. Returns null if it exits first.</summary>
     public async Task<Outcome<Uri>?> WaitAsync(GuardedProcess service, CancellationToken ct)
     {
@@ -142,13 +145,35 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         return opened.FindAll(one => _ownedSince.TryGetValue(one, out var since) && clock.GetElapsedTime(since) >= UnannouncedDelay);
     }
 
-    // OPTIONS reaches no ordinary endpoint, so the probe runs none of the code under test.
+    // A port that has only HTTP/2, as for gRPC, answers HTTP/1.1 with 400, or fails the TLS handshake.
     private async Task<HttpResponseMessage?> SendAsync(Uri address, CancellationToken ct)
+    {
+        var first = await SendAsync(address, HttpVersion.Version11, ct).ConfigureAwait(false);
+        if (first is { StatusCode: not HttpStatusCode.BadRequest } || (first is null && address.Scheme == Uri.UriSchemeHttp))
+        {
+            return first;
+        }
+
+        if (await SendAsync(address, HttpVersion.Version20, ct).ConfigureAwait(false) is not { } second)
+        {
+            return first;
+        }
+
+        first?.Dispose();
+        return second;
+    }
+
+    // OPTIONS reaches no ordinary endpoint, so the probe runs none of the code under test.
+    private async Task<HttpResponseMessage?> SendAsync(Uri address, Version version, CancellationToken ct)
     {
         using var timeout = new CancellationTokenSource(address.Port == Port ? Timeout.InfiniteTimeSpan : OtherPortTimeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         var method = readyPath is null ? HttpMethod.Options : HttpMethod.Get;
-        using var request = new HttpRequestMessage(method, $"{address}{readyPath?.TrimStart('/')}");
+        using var request = new HttpRequestMessage(method, $"{address}{readyPath?.TrimStart('/')}")
+        {
+            Version = version,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
         try
         {
             return await _http.SendAsync(request, either.Token).ConfigureAwait(false);
@@ -181,6 +206,12 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         if (readyPath is not null && response.StatusCode >= HttpStatusCode.BadRequest)
         {
             State = $"GET {asked.AbsolutePath} returns {(int)response.StatusCode}";
+            return null;
+        }
+
+        if (response.StatusCode == HttpStatusCode.ServiceUnavailable)
+        {
+            Unavailable = new(asked, "/");
             return null;
         }
 

@@ -114,8 +114,14 @@ internal sealed record ServiceProject(string FullPath)
             $"-getProperty:{Properties}", $"-getResultOutputFile:{result}", .. options,
         ];
 
-        // The build's nodes end with it, so no other build may come to use them.
-        var variables = new Dictionary<string, string?>(GitRepository.Variables) { ["MSBUILDDISABLENODEREUSE"] = "1" };
+        var variables = new Dictionary<string, string?>(GitRepository.Variables)
+        {
+            // The build's nodes end with it, so no other build may come to use them.
+            ["MSBUILDDISABLENODEREUSE"] = "1",
+
+            // PublishAot, which a C# file has by default, would turn startup hooks off.
+            ["StartupHookSupport"] = "true",
+        };
         if (feedsFrom is not null)
         {
             variables["RestoreRootConfigDirectory"] = feedsFrom;

@@ -88,7 +88,7 @@ internal sealed partial class SettingsFiles(bool prepares)
         static string ToGitPath(string path) => path.Replace(Path.DirectorySeparatorChar, '/');
     }
 
-    private bool IsSettings(string path) =>
+    public bool IsSettings(string path) =>
         (OfAService().IsMatch(path) || (prepares && OfACommand().IsMatch(path))) && !Unused().IsMatch(path);
 
     [GeneratedRegex(

@@ -11,6 +11,7 @@ using Orca.Hosting.Leaders;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Text;
 using Orca.Runs;
 using static Orca.Hosting.Commands.RequestOptions;
 
@@ -213,7 +214,24 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         }
 
         var seed = plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue);
+        plan = options.Service is null ? plan : WarnOfOtherServers(plan);
         return new PreparedRun(plan with { Seed = seed }, BuiltInPackage.CreateLock(), [.. WarnOfNamesakes(plan)]);
+    }
+
+    // A server on this machine may be an old instance of the service, or the address that the user wanted to replace.
+    private RunPlan WarnOfOtherServers(RunPlan plan)
+    {
+        if (List.OtherServers.Count == 0)
+        {
+            return plan;
+        }
+
+        var others = Phrases.List(List.OtherServers.Select(server => server.GetLeftPart(UriPartial.Authority)));
+        var first = List.Target is null ? "" : $", {List.Target}";
+        var text = $"The service replaces only the first request's server{first}, so requests to {others} don't reach it.";
+        return List.OtherServers.Any(server => server.IsLoopback)
+            ? plan with { IgnoredInput = Phrases.Join(plan.IgnoredInput, text) }
+            : plan with { Warnings = plan.Warnings.Add(text) };
     }
 
     private IEnumerable<string> WarnOfNamesakes(RunPlan plan) =>

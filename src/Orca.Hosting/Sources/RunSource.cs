@@ -19,6 +19,14 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
     /// <summary>Gets the package of a project or program, once it is packed.</summary>
     public PackedProject? Packed { get; private init; }
 
+    /// <summary>Gets the full path of the test's file, or null. A program that is a project doesn't know its own.</summary>
+    public string? TestFile => Kind switch
+    {
+        RunSourceKind.HttpFile or RunSourceKind.Plan or RunSourceKind.Project => Path.GetFullPath(Name),
+        RunSourceKind.Program when Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase) => Name,
+        _ => null,
+    };
+
     public static Argument<string> CreateArgument(string start = "A") => new("source")
     {
         Description = $"{start} plan file, a package (Id, Id@1.4.*, or a .nupkg file), a project, or its folder. Write ./Acme.Shop for a folder whose name looks like a package ID.",

@@ -54,6 +54,10 @@ public sealed record RunComparison
     /// <summary>Gets the target's work on both sides; <see langword="null"/> unless all runs have counted it.</summary>
     public ImmutableArray<ComparedWork>? Work { get; internal init; }
 
+    /// <summary>Gets the endpoints that the baseline never reached, because an earlier one is new; or null.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<string>? UnreachedEndpoints { get; init; }
+
     /// <summary>Gets the ID of the git commit from which Orca built the baseline, or null.</summary>
     [JsonInclude]
     internal string? BaselineCommit { get; init; }

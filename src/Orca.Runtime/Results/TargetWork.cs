@@ -38,8 +38,13 @@ public sealed record TargetWork
     /// <summary>Gets what else can make the counts mislead, without making them incomplete; or <see langword="null"/>.</summary>
     public ImmutableArray<string>? Notes { get; init; }
 
+    /// <summary>Gets the latest migrations that the database had and the build lacked; null if Orca has read no history.</summary>
+    [JsonInclude]
+    internal string[]? UnknownMigrations { get; init; }
+
     /// <summary>Returns why a kind of work is incomplete for all endpoints, or null.</summary>
-    internal string? FindGap(WorkKind kind) => Gaps.FirstOrDefault(gap => (gap.Kind ?? kind) == kind)?.Text;
+    /// <remarks>A cause, such as an unsupported driver, comes after its symptom.</remarks>
+    internal string? FindGap(WorkKind kind) => FindGapOfAll() ?? Gaps.LastOrDefault(gap => gap.Kind == kind)?.Text;
 
     /// <summary>Returns why the counts of all kinds are incomplete, or null.</summary>
     internal string? FindGapOfAll() => Gaps.FirstOrDefault(gap => gap.Kind is null)?.Text;

@@ -1,25 +1,25 @@
-using System.Collections.Concurrent;
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Series;
 using Orca.Hosting.Services;
 using Orca.Hosting.Sources;
-using Orca.Plans;
-using Orca.Results.Comparing;
-using Orca.Runs.Workers.Child;
-using Orca.Tool.Reports;
 
 namespace Orca.Tool.Commands;
 
-/// <summary><c>orca run --against FOLDER</c>: runs the test of two checkouts in turn. Each run is a separate process, so the targets that they start never meet.</summary>
-internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile candidate, List<string> arguments)
+/// <summary><c>orca run --against FOLDER</c>: reads a command line whose sides are the tests of two checkouts.</summary>
+internal sealed partial class CheckoutComparison(MirroredFile baseline, MirroredFile candidate, string? testFile, List<string> arguments)
 {
-    private const int MostLinesShown = 5;
+    private static readonly CommandOption[] Yielding = [ServiceOptions.Service, ServiceOptions.Seed, .. SeriesOptions.Counts];
+    private static readonly CommandOption[] Own =
+    [
+        SeriesOptions.Rounds, SeriesOptions.Within, .. SeriesOptions.Counts, ServiceOptions.BaselineSettings,
+        RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json, RunOptions.Push, .. RunOptions.Packages,
+    ];
 
     /// <summary>Finds the two tests that a command line compares. Returns null if it does something else.</summary>
     public static CheckoutComparison? Find(IReadOnlyList<string> args)
@@ -33,23 +33,32 @@ internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile can
         }
 
         var file = Path.GetFullPath(source.Name);
-        return MirroredFile.Find(file, other) is { } mirrored ? new(mirrored, new(file, Environment.CurrentDirectory), arguments) : null;
+        return MirroredFile.Find(file, other) is { } mirrored
+            ? new(mirrored, new(file, Environment.CurrentDirectory), source.TestFile, arguments)
+            : null;
     }
 
     public async Task<int> RunAsync(CancellationToken ct)
     {
-        var unshared = await CheckSettingsAsync(ct).ConfigureAwait(false);
+        var code = ReadCode();
+        var ofService = Parse([ServiceOptions.Service, ServiceOptions.Prepare, ServiceOptions.Seed, ServiceOptions.BaselineSettings], code);
 
-        // Only the tests know their parameters, so they judge all other arguments.
-        var parsed = new Command("load-test").AddOptions([SeriesOptions.Rounds, SeriesOptions.Within, RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json, RunOptions.Push, .. RunOptions.Packages])
-            .Parse(arguments, ProgramArguments.Syntax);
+        // Only the tests know their parameters, so they check all other arguments.
+        var parsed = Parse(Own, code);
         var output = new CommandOutput(parsed.Has(RunOptions.Json));
-        if (parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid)
+        if (parsed.Errors.Concat(ofService.Errors).FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid)
         {
             return output.Problem(new(invalid.Message));
         }
 
-        if (unshared is not null)
+        // A service in the test's code may have a command that prepares it.
+        var inCode = code.Contains(".Service(", StringComparison.Ordinal) ? new ServiceSettings(candidate.File) { Prepare = "" } : null;
+        var service = ServiceOptions.Read(ofService, inCode);
+        if (service is null)
+        {
+            OptionUses.Warn(parsed, "Orca starts no service", ServiceOptions.BaselineSettings);
+        }
+        else if (await BaselineSettings.CheckFolderAsync(candidate.File, baseline.File, service, ct).ConfigureAwait(false) is { } unshared)
         {
             return output.Problem(unshared);
         }
@@ -62,17 +71,14 @@ internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile can
         using var hangUp = new HangUp(stopping.Cancel);
         var progress = new SeriesOutput(CommandHost.ReadOutputOptions(parsed), TimeProvider.System);
         progress.WriteLine($"Comparing {candidate.File} with the baseline {baseline.File}");
-        var result = await SeriesOptions.ReadComparison(parsed, baseline.Folder)
-            .RunAsync(Path.GetFileNameWithoutExtension(candidate.File), expected: default, RunSideAsync, progress).ConfigureAwait(false);
+        using var old = new CheckoutSide(baseline, ofService.Get(ServiceOptions.Service), rest, stopping.Token);
+        using var own = new CheckoutSide(candidate, ofService.Get(ServiceOptions.Service), rest, stopping.Token);
+        var difference = await TreeReader.CompareFoldersAsync(candidate.File, baseline.File, service, null, ct).ConfigureAwait(false);
+        var result = await SeriesOptions.ReadComparison(parsed, baseline.Folder, testFile)
+            .RunAsync(Path.GetFileNameWithoutExtension(candidate.File), expected: default, new(old, own, difference), progress)
+            .ConfigureAwait(false);
         result.WriteProblems();
         return CommandHost.Show(result, parsed, output).ExitCode;
-
-        Task<LoadTestResult> RunSideAsync(Turn turn, string folder) => RunOneAsync(
-            turn.IsBaseline ? baseline : candidate,
-            [.. rest, RunOptions.Set.Name, $"tags.{FeedPositions.Name}={turn.Rows}"],
-            folder,
-            watchedBefore: turn.Round > 0,
-            stopping.Token);
 
         void Stop(PosixSignalContext signal)
         {
@@ -81,77 +87,22 @@ internal sealed class CheckoutComparison(MirroredFile baseline, MirroredFile can
         }
     }
 
-    // Each test sees only its own checkout, so it doesn't get the option. A service in its code may have a command that prepares it.
-    private async Task<Problem?> CheckSettingsAsync(CancellationToken ct)
+    private string ReadCode()
     {
-        var parsed = new Command("load-test").AddOptions(ServiceOptions.Service, ServiceOptions.Prepare, ServiceOptions.BaselineSettings)
-            .Parse(arguments, ProgramArguments.Syntax);
-        if (parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid)
-        {
-            return new(invalid.Message);
-        }
-
-        var code = await File.ReadAllTextAsync(candidate.File, ct).ConfigureAwait(false);
-        var inCode = code.Contains(".Service(", StringComparison.Ordinal) ? new ServiceSettings(candidate.File) { Prepare = "" } : null;
-        if (ServiceOptions.Read(parsed, inCode) is not { } service)
-        {
-            return null;
-        }
-
-        ProgramArguments.Take(arguments, ServiceOptions.BaselineSettings.Name);
-        return await BaselineSettings.CheckFolderAsync(candidate.File, baseline.File, service, ct).ConfigureAwait(false);
+        var isProject = candidate.File.EndsWith("proj", StringComparison.OrdinalIgnoreCase);
+        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var files = isProject ? Directory.GetFiles(Path.GetDirectoryName(candidate.File)!, "*.cs", options) : [candidate.File];
+        return string.Concat(files.Select(File.ReadAllText));
     }
 
-    private static async Task<LoadTestResult> RunOneAsync(
-        MirroredFile side, string[] rest, string folder, bool watchedBefore, CancellationToken ct)
+    // A program's parameter wins over an option of its name.
+    private ParseResult Parse(CommandOption[] options, string code)
     {
-        var before = ListReports();
-        string[] args = ["run", side.File, .. rest, RunOptions.Quiet.Name, RunOptions.Out.Name, folder];
-        var (exitCode, text) = ct.IsCancellationRequested
-            ? (ExitCode.Interrupted, "")
-            : await RunToolAsync(side.Folder, args, watchedBefore, ct).ConfigureAwait(false);
-        if (ListReports().Except(before).ToList() is not [var file])
-        {
-            return ct.IsCancellationRequested ? new(ExitCode.Interrupted, null, [])
-                : new(exitCode == ExitCode.BadInput ? exitCode : ExitCode.Aborted, null, [new($"{side.File} didn't make one run: {text}")]);
-        }
-
-        return (await ReportSearch.ReadAsync(file, CancellationToken.None).ConfigureAwait(false)).TryGet(out var report, out var problems)
-            ? new(ct.IsCancellationRequested ? ExitCode.Interrupted : report.ExitCode, report with { Folder = Path.GetDirectoryName(file) }, [])
-            : new(ExitCode.Aborted, null, problems);
-
-        string[] ListReports() => Directory.Exists(folder) ? Directory.GetFiles(folder, ReportSearch.Name, SearchOption.AllDirectories) : [];
+        var parameters = Parameter().Matches(code).Select(match => $"--{match.Groups[1].Value}");
+        var yielding = Yielding.IntersectBy(parameters, option => option.Name);
+        return new Command("load-test").AddOptions(options.Except(yielding)).Parse(arguments, ProgramArguments.Syntax);
     }
 
-    private static async Task<(int ExitCode, string Text)> RunToolAsync(
-        string folder, string[] args, bool watchedBefore, CancellationToken ct)
-    {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [typeof(CheckoutComparison).Assembly.Location, .. args])
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { [OrcaOptions.WatchedBeforeVariable] = watchedBefore ? "true" : "false" },
-        })!;
-        await using var stopping = ct.Register(() => ProcessGroup.PassOn(process)).ConfigureAwait(false);
-        ConcurrentQueue<string> errors = [], lines = [];
-        var reading = Task.WhenAll(KeepFirstAsync(process.StandardError, errors), KeepFirstAsync(process.StandardOutput, lines));
-        await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
-
-        // A build server that the run has started can keep its output open.
-        await reading.WaitAsync(TimeSpan.FromSeconds(1), TimeProvider.System, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return (process.ExitCode, string.Join(' ', errors.Concat(lines)));
-
-        // A target may log each request.
-        static async Task KeepFirstAsync(StreamReader reader, ConcurrentQueue<string> kept)
-        {
-            while (await reader.ReadLineAsync(CancellationToken.None).ConfigureAwait(false) is { } line)
-            {
-                if (line.Length > 0 && kept.Count < MostLinesShown)
-                {
-                    kept.Enqueue(line);
-                }
-            }
-        }
-    }
+    [GeneratedRegex(@"Parameter(?:<\w+>)?\(\s*""([\w-]+)")]
+    private static partial Regex Parameter();
 }

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Series;
+using Orca.Results;
 using Orca.Results.Comparing;
+using Orca.Results.Counts;
 using Orca.Results.Statistics;
 using Orca.Tool.Reports;
 
@@ -23,7 +25,8 @@ internal sealed class CompareCommand : ToolCommand
     {
         Arguments.Add(_baseline);
         Arguments.Add(_candidate);
-        this.AddOptions(SeriesOptions.Within, RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json);
+        this.AddOptions(SeriesOptions.Within, SeriesOptions.AllowUnknownQueries);
+        this.AddOptions(RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
@@ -38,7 +41,14 @@ internal sealed class CompareCommand : ToolCommand
         }
 
         var earlier = Permutation.Suffices(baseline.Count, candidate.Count) ? [] : await ReportList.ReadEarlierAsync(baseline, candidate, ct).ConfigureAwait(false);
-        var comparison = ComparisonJudge.Judge(new([.. baseline], [.. candidate], SeriesOptions.ReadTolerance(parsed)), earlier);
+        if (CountTerms.FindQueryGap([.. baseline, .. candidate]) is null)
+        {
+            OptionUses.Warn(parsed, "these runs have no unknown queries", SeriesOptions.AllowUnknownQueries);
+        }
+
+        var sides = new RunComparison([.. baseline], [.. candidate], SeriesOptions.ReadTolerance(parsed));
+        var terms = new CountTerms { AllowsUnknownQueries = parsed.Has(SeriesOptions.AllowUnknownQueries) };
+        var comparison = ComparisonJudge.Judge(sides, earlier, inTurn: false, terms);
         var result = await series.FinishAsync(new ComparisonAnswer(comparison), folder, comparison.ExitCode).ConfigureAwait(false);
         result.WriteProblems();
         return CommandHost.Show(result, parsed, output).ExitCode;

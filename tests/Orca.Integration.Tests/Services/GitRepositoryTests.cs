@@ -1,5 +1,6 @@
 using Orca.Hosting.Services;
 using Orca.TestKit;
+using Orca.TestKit.Servers;
 
 namespace Orca.Tests.Services;
 
@@ -76,8 +77,12 @@ public sealed class GitRepositoryTests : IDisposable
     [Theory]
     [InlineData("--depth=2")]
     [InlineData("--filter=blob:none")]
+    [InlineData("--filter=tree:0")]
+    [InlineData("--filter=blob:none --depth=3")]
+    [InlineData("--filter=blob:none --depth=2 --sparse")]
     public async Task CheckOutAsync_IncompleteClone_HasTheFiles(string option)
     {
+        _repository.Write("docs/unused", "large");
         await _repository.CommitAsync("file", "first");
         var commit = await _repository.CommitAsync("file", "second");
         await _repository.CommitAsync("file", "third");
@@ -86,7 +91,7 @@ public sealed class GitRepositoryTests : IDisposable
         await clone.GitAsync("switch", "--detach");
         await clone.GitAsync("branch", "--delete", "main");
 
-        Assert.Null(await new GitRepository(clone.Root, "").CheckOutAsync(commit, _folder.At("baseline"), Ct));
+        Assert.Null(await new GitClone(new(clone.Root, ""), _folder.At("baseline")).CheckOutAsync(commit, Ct));
 
         Assert.Equal("second", await File.ReadAllTextAsync(_folder.At("baseline", "file"), Ct));
     }
@@ -106,11 +111,72 @@ public sealed class GitRepositoryTests : IDisposable
         var before = _repository.Snapshot();
         var baseline = new TestRepository(_folder, "baseline");
 
-        Assert.Null(await _git.CheckOutAsync(commit, baseline.Root, Ct));
+        Assert.Null(await new GitClone(_git, baseline.Root).CheckOutAsync(commit, Ct));
 
         Assert.Equal("old", await File.ReadAllTextAsync(_folder.At("baseline", "the lib", "file"), Ct));
         Assert.Equal("v1.2", await baseline.GitAsync("describe", "--tags", "--dirty"));
         Assert.Equal(before, _repository.Snapshot());
+    }
+
+    [Fact]
+    public async Task ResolveAsync_LocalBranchBehindOrAheadOfItsRemote_IsWhereHeadBranchedOff()
+    {
+        await _repository.CommitAsync("first", "");
+        var clone = await CloneAsync("--quiet");
+        var git = new GitRepository(clone.Root, "");
+        var colleague = await _repository.CommitAsync("colleague", "");
+        await clone.GitAsync("fetch");
+        await clone.GitAsync("switch", "--create", "feature", "origin/main");
+        var unpushed = await clone.CommitAsync("unpushed", "");
+        await clone.CommitAsync("README.md", "");
+
+        Assert.Equal(colleague, Workshop.Good(await git.ResolveAsync("main", Ct)).Id);
+        await clone.GitAsync("branch", "--force", "main", unpushed);
+        Assert.Equal(unpushed, Workshop.Good(await git.ResolveAsync("main", Ct)).Id);
+    }
+
+    [Fact]
+    public async Task CheckOutAsync_MissingLargeFile_HasTheOthersAndNamesIt()
+    {
+        Installed.Program("git-lfs");
+        await _repository.CommitAsync(".gitattributes", "*.png filter=lfs -text");
+        await _repository.CommitAsync("lost.png", "old");
+        Directory.Delete(Path.Combine(_repository.Root, ".git", "lfs", "objects"), recursive: true);
+        _repository.Write("lost.png", "newer");
+        _repository.Write("kept.png", "kept");
+        await _repository.GitAsync("add", "kept.png");
+        await _repository.GitAsync("commit", "--message", "Add a picture");
+        var before = _repository.Snapshot();
+        var clone = new GitClone(_git, _folder.At("baseline"));
+
+        Assert.Null(await clone.CheckOutAsync(await _repository.GitAsync("rev-parse", "HEAD"), Ct));
+
+        Assert.Equal("kept", await File.ReadAllTextAsync(_folder.At("baseline", "kept.png"), Ct));
+        Assert.Contains("lacks lost.png from Git LFS", await clone.NameMissingFilesAsync("main", Ct));
+        Assert.Equal(before, _repository.Snapshot());
+    }
+
+    [Theory]
+    [InlineData("Program.cs", "Program.cs||")]
+    [InlineData("page.liquid", "page.liquid||")]
+    [InlineData("src/New.cs", "src/New.cs||")]
+    [InlineData("appsettings.json", "|appsettings.json|")]
+    [InlineData("data/shop.db", "||data/shop.db")]
+    [InlineData("bin/Release/shop.db", "||")]
+    [InlineData("README.md", "||")]
+    [InlineData("load.cs", "||")]
+    [InlineData("orca-reports/run/report.json", "||")]
+    public async Task CompareAsync_OneEditedFile_IsCodeSettingsOrData(string file, string expected)
+    {
+        string[] names = ["Program.cs", "page.liquid", "appsettings.json", "README.md", "load.cs"];
+        var paths = Array.ConvertAll(names, name => _repository.Write(name, "old"));
+        var commit = await _repository.CommitAsync(".gitignore", "data/");
+        Array.ForEach(paths, path => File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddDays(1)));
+        _repository.Write(file, "new");
+
+        var (code, settings, databases) = (await TreeReader.CompareAsync(_git, commit, service: null, test: paths[^1], Ct))!;
+
+        Assert.Equal(expected, $"{string.Concat(code)}|{string.Concat(settings)}|{string.Concat(databases)}");
     }
 
     [Fact]
@@ -145,7 +211,7 @@ public sealed class GitRepositoryTests : IDisposable
     private async Task<TestRepository> CloneAsync(string option)
     {
         var clone = new TestRepository(_folder, "clone");
-        await clone.GitAsync("clone", option, $"file://{_repository.Root}", ".");
+        await clone.GitAsync(["clone", .. option.Split(' '), $"file://{_repository.Root}", "."]);
         return clone;
     }
 }

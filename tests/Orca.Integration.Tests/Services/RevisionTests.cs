@@ -114,7 +114,7 @@ public sealed class RevisionTests : IDisposable
             "The test never ran 5 of the 9 changed methods: a lambda in Program.Main (Program.cs:10), "
             + "a lambda in Shop.UsedAsync (Program.cs:22), Shop.UnusedAsync (Program.cs:28), Shop.Overload (Program.cs:33), "
             + "Untracked.Get (Untracked.cs:1).",
-            result.GetProperty("notes").EnumerateArray().Select(note => note.GetString()));
+            result.GetProperty("warnings").EnumerateArray().Select(warning => warning.GetString()));
         Assert.Equal(before, _repository.Snapshot());
 
         const string Throwing = """try { int.Parse("none"); } catch (FormatException) { } await Task.Yield();""";
@@ -203,6 +203,34 @@ public sealed class RevisionTests : IDisposable
         _repository.Write("src/Program.cs", changed);
 
         AssertRejected(await RunAsync(), expected);
+    }
+
+    [Fact]
+    public async Task Compare_AbsoluteOutputPath_StartsNothing()
+    {
+        _repository.Write("src/Shop.csproj", Project.Replace("<PropertyGroup>", "<PropertyGroup><OutputPath>$(WITNESS)/out</OutputPath>"));
+        await _repository.CommitAsync("src/Program.cs", Version("old"));
+        _repository.Write("src/Program.cs", Version("new"));
+
+        AssertRejected(await RunAsync(), @"Both sides would start .*Shop\.dll");
+        Assert.False(File.Exists(_folder.At("starts-")));
+    }
+
+    [Fact]
+    public async Task Compare_ServiceInOneFile_HasTheHookAndTheNameOfItsRepository()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The preparation needs a Unix shell.");
+        await _repository.CommitAsync("one.cs", """
+            #:sdk Microsoft.NET.Sdk.Web
+            var app = WebApplication.Create(args);
+            app.MapGet("/", () => "one");
+            app.Run();
+            """);
+
+        var run = await RunAsync("--service", "one.cs", "--count-work", "--prepare", "basename \"$PWD\" >>\"$WITNESS/folders\"");
+
+        Assert.True(run.ExitCode == ExitCode.Passed, $"{run}");
+        Assert.Equal(["my (shop) & co", "my (shop) & co"], File.ReadLines(_folder.At("folders")));
     }
 
     [Fact]

@@ -35,6 +35,8 @@ internal static class SampleService
         var app = builder.Build();
         var (checks, token) = (0, Guid.NewGuid().ToString());
         if (mode == "redirect") app.Run(async context => context.Response.Redirect($"https://{context.Request.Host.Host}:1/"));
+        var busy = mode == "warming" ? 5 : 0;
+        app.Use((context, next) => busy-- > 0 ? Results.StatusCode(503).ExecuteAsync(context) : next(context));
         app.MapGet("/", () => File.AppendAllLines("requests", ["/"]));
         app.MapGet("/note/{text}", (string text) => File.AppendAllLines("requests", [text]));
         app.MapGet("/health", () => Results.StatusCode(++checks > 3 ? 200 : 503));

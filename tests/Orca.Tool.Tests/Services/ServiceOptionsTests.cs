@@ -42,6 +42,8 @@ public sealed class ServiceOptionsTests : IDisposable
     [InlineData("run --service src/A --threshold target.queries<3", "--count-work")]
     [InlineData("find --service src/A --count-work", "Leave out --count-work")]
     [InlineData("leaks --prepare seed", "'--prepare' is for a service that Orca starts")]
+    [InlineData("run --seed 42", "write --set seed=NUMBER")]
+    [InlineData("run --accept", "'--accept' is for a comparison")]
     [InlineData("run --against main", "For a git revision, add --service")]
     public async Task Run_BadInput_IsRejectedBeforeAnyBuild(string line, string expected)
     {
@@ -55,6 +57,22 @@ public sealed class ServiceOptionsTests : IDisposable
         Assert.Equal(ExitCode.BadInput, run.ExitCode);
         Assert.Contains(expected, Assert.Single(run.Error.Trim().Split('\n')));
         Assert.DoesNotContain("Building", run.Output);
+    }
+
+    [Theory]
+    [InlineData("pr/load.cs --service pr/Shop --against base", "Both sides would start")]
+    [InlineData("pr/load.cs --against pr", "Both sides would start")]
+    [InlineData("pr/shop.http --service pr/Shop --against base", "shop.accepted.txt isn't a limit on a count.")]
+    public async Task Compare_BadInput_IsRejectedBeforeAnyBuild(string line, string expected)
+    {
+        string[] files = ["load.cs", "Shop/Shop.csproj", "shop.http", "shop.accepted.txt"];
+        Array.ForEach(files, file => _folder.Write($"pr/{file}", "GET /"));
+        Array.ForEach(files, file => _folder.Write($"base/{file}", "GET /"));
+
+        var run = await OrcaHere.RunAsync(_folder.Path, ["run", .. line.Split(' ')]);
+
+        Assert.Equal(ExitCode.BadInput, run.ExitCode);
+        Assert.Contains(expected, Assert.Single(run.Error.Trim().Split('\n')));
     }
 
     [Fact]

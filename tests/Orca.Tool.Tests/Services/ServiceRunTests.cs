@@ -26,6 +26,7 @@ public sealed class ServiceRunTests : IDisposable
 
     [Theory]
     [InlineData("usual")]
+    [InlineData("warming")]
     [InlineData("own")]
     [InlineData("own-silent")]
     public async Task Run_Service_GetsTheLoadAndEnds(string mode)
@@ -49,6 +50,7 @@ public sealed class ServiceRunTests : IDisposable
 
         AssertExitCode(ExitCode.Passed, run);
         Assert.Equal(["/"], ReadRequests(New));
+        Assert.Matches(@"replaces only the first request's server, https://localhost:1,\s+so\s+requests\s+to\s+http://127", run.Output);
         Assert.StartsWith("GET /other|", Assert.Single(proxy.Requests));
         await SampleService.AssertEndedAsync(_folder.At("processes"));
     }
@@ -56,6 +58,50 @@ public sealed class ServiceRunTests : IDisposable
     [Fact]
     public async Task Run_ReadyPath_WaitsUntilItSucceeds() =>
         AssertExitCode(ExitCode.Passed, await RunAsync("GET /health", "--once", "--service-ready", "/health"));
+
+    [Fact]
+    public async Task Run_OnlyHttp2_BecomesReady()
+    {
+        string[] http2 = ["--service-env", "Kestrel__EndpointDefaults__Protocols=Http2", "--set", "http.version=2"];
+
+        AssertExitCode(ExitCode.Passed, await RunAsync("GET /health", ["--once", "--service-ready", "/health", .. http2]));
+    }
+
+    [Fact]
+    public async Task Run_Seed_ReachesTheServiceBeforeTheLoadAndIsNotCounted()
+    {
+        var seed = $"{Installed.Program("curl")} --fail --noproxy localhost $ORCA_SERVICE_URL/note/seeded";
+
+        var run = await RunAsync("GET /", "-n", "2", "--seed", seed, "--count-work", "--json");
+
+        AssertExitCode(ExitCode.Passed, run);
+        Assert.Equal(["seeded", "/", "/"], ReadRequests(New));
+        var counted = Assert.Single(JsonElement.Parse(run.Output).GetProperty("work").GetProperty("endpoints").EnumerateArray());
+        Assert.Equal(2, counted.GetProperty("counted").GetInt32());
+    }
+
+    [Fact]
+    public async Task Run_FailingSeed_EndsTheServiceWithoutLoad()
+    {
+        var run = await RunAsync("GET /", "--seed", "echo no table&& exit 5");
+
+        AssertExitCode(ExitCode.BadInput, run);
+        Assert.Matches("'--seed' failed for Shop with exit code 5, in .*\n  no table", run.Error);
+        Assert.False(File.Exists(_folder.At(New, "requests")));
+    }
+
+    [Fact]
+    public async Task Compare_LinkToTheSameFolder_StartsNothing()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "A link needs a privilege.");
+        Directory.CreateSymbolicLink(_folder.At("link"), New);
+
+        var run = await OrcaHere.RunAsync(_folder.Path, Arguments("GET /", "--against", "link"));
+
+        AssertExitCode(ExitCode.BadInput, run);
+        Assert.Contains("Both sides would start", run.Error);
+        Assert.False(File.Exists(_folder.At("processes")));
+    }
 
     [Theory]
     [InlineData("fail", "Shop exited with code 3 before it was ready. Its last lines:\n  A private line of the log\n  No database at")]

@@ -19,6 +19,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
 
     public override string Label => comparison switch
     {
+        { UnreachedEndpoints: not null, ExitCode: ExitCode.Passed } => "partly compared",
         _ when IsUnproven => UnprovenRise,
         { Finding: Finding.SameWork } => HasHook ? WithinBounds : "same counts",
         { Finding: Finding.LessWork } when !HasHook || comparison.Work!.Value.Any(HasGrown) => "lower counts",
@@ -208,6 +209,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
         { IsUnproven: true } => UnprovenRise,
         { Finding: Finding.SameWork, Kind: Plans.WorkKind.Scans } => "no lost index",
         { Finding: Finding.SameWork } when CountKind.Basic.Contains(row.Kind) && row.Candidate < 0.9 * row.Baseline => "unproven fall",
+        { Finding: Finding.SameWork } when row.Candidate > CountKind.Of(row.Kind).Bound?.Factor * row.Baseline => "small amount",
         { Finding: Finding.SameWork } => CountKind.Costs.Contains(row.Kind) ? WithinBounds : "same",
         { Finding: Finding.NotJudged } => "not compared",
         _ => Word(row.Finding),

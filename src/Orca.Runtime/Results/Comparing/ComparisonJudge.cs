@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Orca.Results.Counts;
 using Orca.Results.Statistics;
 
 namespace Orca.Results.Comparing;
@@ -36,11 +37,15 @@ internal sealed class ComparisonJudge
     /// <param name="sides">The runs and the tolerance.</param>
     /// <param name="earlier">Further runs that equal the baseline. They show the noise if the sides have too few runs.</param>
     /// <param name="inTurn">Whether the runs are known to have been made in turn.</param>
-    public static RunComparison Judge(RunComparison sides, IReadOnlyList<RunReport> earlier, bool inTurn = false)
+    public static RunComparison Judge(RunComparison sides, IReadOnlyList<RunReport> earlier, bool inTurn = false) =>
+        Judge(sides, earlier, inTurn, new());
+
+    /// <summary>Completes a comparison whose terms accept some counts, or leave some out.</summary>
+    public static RunComparison Judge(RunComparison sides, IReadOnlyList<RunReport> earlier, bool inTurn, CountTerms terms)
     {
         if (sides.Baseline.Concat(sides.Candidate).Any(run => run.Work is not null))
         {
-            return ComparisonWarnings.AddTo(CountComparison.Judge(sides, inTurn));
+            return ComparisonWarnings.AddTo(DatabaseChecks.Apply(CountComparison.Judge(sides, inTurn, terms)));
         }
 
         return Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle

@@ -1,10 +1,11 @@
 using Orca.Plans;
+using Orca.Results.Counts;
 
 namespace Orca.Results.Comparing;
 
 /// <summary>Chooses the runs of a comparison in turn, A B B A, so that whatever changes on the machine affects both sides.</summary>
 /// <remarks>Round 0 doesn't count: it warms up both sides, and shows early if they can't be compared. Restarts skip it.</remarks>
-internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts? restarts = null)
+internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, bool restarts = false)
 {
     private const int MostTries = 3;
 
@@ -19,7 +20,7 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts
     public bool HasBothSides => ListRuns(ofBaseline: true).Length > 0 && ListRuns(ofBaseline: false).Length > 0;
 
     // The baseline always begins, because the new build may migrate the database.
-    private Turn Current => restarts is null
+    private Turn Current => !restarts
         ? new(_done.Count, _rows.Next)
         : new(_done.Count + 2, _rows.Next) { IsBaseline = _done.Count % 4 is 0 or 3 };
 
@@ -52,40 +53,33 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, Restarts
     }
 
     /// <summary>Compares the runs so far.</summary>
-    public RunComparison Conclude()
+    public RunComparison Conclude(CountTerms? terms = null)
     {
         var added = FindNewEndpoints();
         var baseline = ListRuns(ofBaseline: true).Select(added.RemoveFrom);
-        var sides = new RunComparison([.. baseline], [.. ListRuns(ofBaseline: false)], tolerance)
-        {
-        };
+        var sides = new RunComparison([.. baseline], [.. ListRuns(ofBaseline: false)], tolerance);
         var comparison = _obstacle is null
-            ? ComparisonJudge.Judge(sides, earlier: [], inTurn: true)
-            : ComparisonJudge.Refuse(sides, _obstacle);
-        comparison = comparison with { Notes = [.. added.Notes, .. comparison.Notes] };
-        comparison = restarts?.Annotate(comparison) ?? comparison;
+            ? ComparisonJudge.Judge(sides, earlier: [], inTurn: true, (terms ?? new()) with { Unreached = added.Unreached })
+            : DatabaseChecks.Apply(ComparisonJudge.Refuse(sides, _obstacle));
+        comparison = added.Explain(comparison);
         var early = $"The comparison ended early, after {sides.Baseline.Length + sides.Candidate.Length} of {2 * rounds} runs.";
         return Next is null ? comparison : comparison with { Notes = [early, .. comparison.Notes] };
     }
 
     private string? FindBrokenBaseline(Turn turn, RunReport report) => restarts switch
     {
-        null => turn.IsBaseline ? Comparability.FindBrokenBaseline([report]) : null,
+        false => turn.IsBaseline ? Comparability.FindBrokenBaseline([report]) : null,
 
         // Only the new build shows which endpoints are new.
         _ => HasBothSides ? Comparability.FindBrokenBaseline([.. ListRuns(ofBaseline: true).Select(FindNewEndpoints().RemoveFrom)]) : null,
     };
 
     // At a URL, a 404 is as likely to mean a wrong address.
-    private NewEndpoints FindNewEndpoints() => new(restarts is null ? [] : ListRuns(ofBaseline: true), ListRuns(ofBaseline: false));
+    private NewEndpoints FindNewEndpoints() => new(restarts ? ListRuns(ofBaseline: true) : [], ListRuns(ofBaseline: false));
 
     private RunReport[] ListRuns(bool ofBaseline) =>
         [.. _done.Where(run => run.Turn.Round > 0 && run.Turn.IsBaseline == ofBaseline).Select(run => run.Report)];
 }
-
-/// <summary>Describes a comparison in which Orca starts a side for each run.</summary>
-/// <param name="Annotate">Adds what is known about the builds to a result.</param>
-internal sealed record Restarts(Func<RunComparison, RunComparison> Annotate);
 
 /// <summary>One run of a comparison.</summary>
 /// <param name="Number">Its position, from the start of round 0. A repeated run keeps it.</param>

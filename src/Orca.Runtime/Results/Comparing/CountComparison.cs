@@ -13,7 +13,7 @@ internal static class CountComparison
     public static string? FindFlaw(RunReport run) =>
         run.Verdict == Verdict.Aborted || run.Totals.Finished == 0 ? Comparability.FindFlaw(run) : null;
 
-    public static RunComparison Judge(RunComparison sides, bool inTurn)
+    public static RunComparison Judge(RunComparison sides, bool inTurn, CountTerms terms)
     {
         var runs = new Sides<RunReport>([.. sides.Baseline], [.. sides.Candidate]);
         if (FindObstacle(runs) is { } obstacle)
@@ -22,7 +22,7 @@ internal static class CountComparison
         }
 
         inTurn |= RanInTurn(runs);
-        var work = new CountJudge(runs, inTurn);
+        var work = new CountJudge(runs, inTurn, terms);
         var whyNoTimes = FindObstacleToTimes(runs, inTurn);
         var rest = ComparisonJudge.JudgeRuns(sides, earlier: [], withTimes: whyNoTimes is null) with { Work = work.Rows };
         var (finding, sentence) = Conclude(work);
@@ -40,7 +40,8 @@ internal static class CountComparison
         string?[] notes =
         [
             isDecidedByRest ? sentence : null, .. changes.Where(change => !sentence.EndsWith(change, StringComparison.Ordinal)),
-            CountWording.SayHowToAccept(work.Rows), isDecidedByRest ? null : aboutTimes, .. ListNotes(work, runs, passes), .. rest.Notes,
+            CountWording.SayHowToAccept(work.Rows, terms.Accepted), isDecidedByRest ? null : aboutTimes,
+            .. ListNotes(work, runs, passes), .. rest.Notes,
         ];
         var judged = isDecidedByRest ? rest : rest with
         {

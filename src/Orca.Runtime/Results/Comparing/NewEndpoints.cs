@@ -6,16 +6,49 @@ namespace Orca.Results.Comparing;
 internal sealed class NewEndpoints
 {
     private readonly ILookup<string, string> _byScenario;
+    private readonly int _all;
 
     public NewEndpoints(RunReport[] baseline, RunReport[] candidate)
     {
         var (before, after) = (ReadRequests(baseline), ReadRequests(candidate));
         _byScenario = before.Where(endpoint => endpoint.All(IsUnknown) && !after[endpoint.Key].All(IsUnknown))
             .ToLookup(endpoint => endpoint.Key.Scenario, endpoint => endpoint.Key.Name);
+        _all = after.Count;
+        Unreached =
+        [
+            .. from endpoint in after
+               where _byScenario.Contains(endpoint.Key.Scenario) && !before.Contains(endpoint.Key)
+               select (endpoint.Key.Scenario, endpoint.Key.Name),
+        ];
     }
 
-    public IEnumerable<string> Notes => _byScenario.Select(names =>
-        $"The baseline answers {Phrases.List(names)} only with 404 or 405, so Orca treats that as new, and compares the other endpoints.");
+    /// <summary>Gets the endpoints that the baseline got no request for, in the scenarios that have a new one.</summary>
+    public IReadOnlyList<(string Scenario, string Name)> Unreached { get; }
+
+    /// <summary>Says what a comparison has left out. If the baseline stopped early, that is the headline of a pass.</summary>
+    public RunComparison Explain(RunComparison comparison)
+    {
+        var added = _byScenario.SelectMany(names => names).ToList();
+        if (added is [])
+        {
+            return comparison;
+        }
+
+        var note = $"The baseline answers {Phrases.List(added)} only with 404 or 405, so Orca treats that as new.";
+        comparison = comparison with { Notes = [note, .. comparison.Notes] };
+        if (Unreached is [] || comparison.Finding == Finding.NotComparable)
+        {
+            return comparison;
+        }
+
+        var reach = $"Orca compared {_all - added.Count - Unreached.Count} of {_all} endpoints: "
+            + $"the baseline stopped at {Phrases.List(_byScenario[Unreached[0].Scenario])}, which it lacks.";
+        comparison = comparison with { UnreachedEndpoints = [.. Unreached.Select(endpoint => endpoint.Name)] };
+        var missed = $"The baseline never reached {Phrases.List(comparison.UnreachedEndpoints)}, so a regression there would pass.";
+        return comparison.ExitCode == ExitCode.Passed
+            ? (comparison with { Sentence = $"{reach} For the compared ones: {comparison.Sentence}" }).Warn(missed)
+            : comparison.Warn(reach, missed);
+    }
 
     /// <summary>Returns a run of the baseline without these endpoints, and without the failures and sums that they are part of.</summary>
     public RunReport RemoveFrom(RunReport run)

@@ -4,10 +4,10 @@ using Orca.Plans.FileFormat;
 
 namespace Orca.Results.Counts;
 
-/// <summary>Lets a threshold of the new build accept more work, or suggests one that would.</summary>
-internal sealed class Acceptance(RunReport[] candidate)
+/// <summary>Lets a threshold of the new build or a line of a file accept more work, or suggests a limit that would.</summary>
+internal sealed class Acceptance(RunReport[] candidate, AcceptedRises? accepted)
 {
-    // Bytes differ by that much between equal builds.
+    // Bytes, and rows that vary between requests, differ by that much between equal builds.
     private const double Headroom = 1.1;
 
     /// <param name="row">A compared count.</param>
@@ -20,16 +20,28 @@ internal sealed class Acceptance(RunReport[] candidate)
             return row;
         }
 
-        return FindLimit(row.Kind, endpoint, step) is { } limit
-            ? row with { Finding = Finding.AcceptedWork, AcceptedBy = limit }
-            : row with { ToAccept = Suggest(row, endpoint is null ? "" : $"{Quote(endpoint.Scenario)}/{Quote(step ?? endpoint.Name)} ") };
+        var subject = endpoint is null ? "" : $"{Quote(endpoint.Scenario)}/{Quote(step ?? endpoint.Name)} ";
+        var rise = row with { ToAccept = Suggest(row, subject) };
+        var limit = FindLimit(row.Kind, endpoint, step) ?? accepted?.Find(rise);
+        return limit is null ? rise : row with { Finding = Finding.AcceptedWork, AcceptedBy = limit };
     }
+
+    /// <summary>Lists the limits that accept all rises among some rows.</summary>
+    /// <remarks>A new query allocates too. If that stays just below its bound, it gets a limit, or the next run could fail.</remarks>
+    public static IEnumerable<string> ListLimits(IReadOnlyList<ComparedWork> rows) =>
+        from rise in rows
+        where rise.ToAccept is not null
+        from row in rows
+        where row == rise || (row.Name == rise.Name && row is { Kind: WorkKind.Allocated, Finding: Finding.SameWork }
+            && row.Candidate > Headroom * row.Baseline)
+        select Suggest(row, rise.ToAccept![..rise.ToAccept!.LastIndexOf("target.", StringComparison.Ordinal)]);
 
     private static string Suggest(ComparedWork row, string subject)
     {
         var limit = row.Kind switch
         {
             WorkKind.Allocated or WorkKind.Sent => Math.Ceiling(row.Candidate * Headroom / 1000),
+            WorkKind.Rows when !double.IsInteger(row.Candidate) => Math.Ceiling(row.Candidate * Headroom),
             WorkKind.Scans => Math.Ceiling(2 * row.Candidate) / 2,
             _ => Math.Ceiling(row.Candidate),
         };
@@ -37,11 +49,8 @@ internal sealed class Acceptance(RunReport[] candidate)
         return string.Create(CultureInfo.InvariantCulture, $"{subject}target.{CountLimits.NameOf(row.Kind)} <= {limit}{unit}");
     }
 
-    private static string Quote(string name) => name switch
-    {
-        _ when name.All(char.IsAsciiLetterOrDigit) => name,
-        _ => name.Contains('\'', StringComparison.Ordinal) ? $"\"{name}\"" : $"'{name}'",
-    };
+    private static string Quote(string name) =>
+        name.All(char.IsAsciiLetterOrDigit) ? name : $"'{name.Replace("'", "''", StringComparison.Ordinal)}'";
 
     /// <summary>Finds an upper limit on just this work that all runs of the new build hold.</summary>
     private string? FindLimit(WorkKind kind, EndpointWork? endpoint, string? step) => candidate[0].Thresholds

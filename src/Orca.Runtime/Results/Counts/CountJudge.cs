@@ -15,18 +15,26 @@ internal sealed class CountJudge
 
     /// <param name="runs">The runs, each with its counts.</param>
     /// <param name="inTurn">Whether they ran in turn on one machine. Only then bytes are judged.</param>
-    public CountJudge(Sides<RunReport> runs, bool inTurn)
+    /// <param name="terms">What is accepted, and what is left out.</param>
+    public CountJudge(Sides<RunReport> runs, bool inTurn, CountTerms terms)
     {
         _runs = runs;
-        _acceptance = new(runs.Candidate);
+        _acceptance = new(runs.Candidate, terms.Accepted);
         Kinds = [.. CountKind.Basic.Where(IsVisible)];
+        if (terms.AllowsUnknownQueries && CountTerms.FindQueryGap(runs.All) is not null)
+        {
+            Kinds.Remove(WorkKind.Queries);
+            Warnings.Add("Queries aren't compared, because Orca can't count them all.");
+        }
+
         Gaps.AddRange(from run in runs.All from kind in Kinds select CountWording.In(run, FindGap(run, kind)));
         if (Kinds is [])
         {
             Gaps.Add(CountWording.In(runs.Candidate[0], runs.Candidate[0].Work!.Gaps.FirstOrDefault()?.Text ?? "No request was traced."));
         }
 
-        foreach (var endpoint in runs.All.SelectMany(run => run.Work!.Endpoints).DistinctBy(one => (one.Scenario, one.Name, one.IsClick)))
+        var reached = runs.All.SelectMany(run => run.Work!.Endpoints).Where(one => !terms.Unreached.Contains((one.Scenario, one.Name)));
+        foreach (var endpoint in reached.DistinctBy(one => (one.Scenario, one.Name, one.IsClick)))
         {
             AddCounts(endpoint);
         }
@@ -228,7 +236,9 @@ internal sealed class CountJudge
 
     private void Add(ComparedWork row, Sides<ImmutableArray<WorkItem>> items, EndpointWork? endpoint, string? step = null)
     {
-        _rows.Add(CountWording.Describe(_acceptance.Apply(row, endpoint, step), items));
+        row = _acceptance.Apply(row, endpoint, step);
+        var query = endpoint is null ? null : AllocationCause.FindChangedQuery(row, Compared[^1]);
+        _rows.Add(query is null ? CountWording.Describe(row, items) : AllocationCause.Describe(row, query));
         if (row.IsUnproven)
         {
             Notes.Add($"{_rows[^1].Text} {CountWording.WhyUnproven(row)}");

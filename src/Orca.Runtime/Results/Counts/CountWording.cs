@@ -89,10 +89,15 @@ internal static partial class CountWording
         }
     }
 
-    /// <summary>Says which thresholds would accept the rises, or returns null if there is no rise.</summary>
-    public static string? SayHowToAccept(IEnumerable<ComparedWork> rows)
+    /// <summary>Says how to accept the rises, or returns null if there is no rise.</summary>
+    public static string? SayHowToAccept(IEnumerable<ComparedWork> rows, AcceptedRises? file)
     {
         var options = rows.Select(row => row.ToAccept).OfType<string>().Select(limit => $"--threshold \"{limit}\"").ToList();
+        if (options.Count > 0 && file is not null)
+        {
+            return $"{IfIntended}, run the same command with --accept, and commit {file.Path}.";
+        }
+
         var rest = options.Count > MostChanges ? ", and the other values of toAccept in comparison.json" : "";
         return options is [] ? null : $"{IfIntended}, run the new build with {string.Join(' ', options.Take(MostChanges))}{rest}.";
     }

@@ -246,7 +246,7 @@ public sealed class CountComparisonTests
         Assert.InRange(alarms, 0, 10);
 
         IReadOnlyList<ComparedWork> Judge(int[][] before, int[][] after) =>
-            new CountJudge(new([Counted(before)], [Counted(after)]), inTurn: false).Rows;
+            new CountJudge(new([Counted(before)], [Counted(after)]), inTurn: false, new()).Rows;
 
         RunReport Counted(int[][] steps) => template with { Work = new() { Endpoints = [SharedEndpoint("GET /orders", steps)] } };
 

@@ -1,0 +1,75 @@
+using Orca.Results.Counts;
+using Orca.Results.Text;
+
+namespace Orca.Results.Comparing;
+
+/// <summary>The files in which a working tree differs from its baseline, and what they mean for a result.</summary>
+/// <param name="Code">Those that can change what is built.</param>
+/// <param name="Settings">Settings files.</param>
+/// <param name="Databases">Database files that git doesn't track.</param>
+internal sealed record TreeDifference(IReadOnlyList<string> Code, IReadOnlyList<string> Settings, IReadOnlyList<string> Databases)
+{
+    private const string SameCode = "Both sides have the same code, but different counts, so their data or settings differ.";
+    private const string SameData = "Give both sides the same data with --prepare or --seed.";
+
+    /// <summary>Gets whether a command resets or fills the database of each side.</summary>
+    public bool IsPrepared { get; init; }
+
+    private string? AboutDatabases =>
+        Databases is [] ? null : $"The baseline doesn't get your {Phrases.List(Databases)}, which git doesn't track.";
+
+    /// <summary>Returns whether a path of git is in a folder of migrations.</summary>
+    public static bool IsMigration(string path) => $"/{path}".Contains("/migrations/", StringComparison.OrdinalIgnoreCase);
+
+    public RunComparison Explain(RunComparison comparison)
+    {
+        var hasRisen = comparison.Finding is Finding.MoreWork or Finding.AcceptedWork;
+        if (Code.Count > 0)
+        {
+            var lacksData = (hasRisen || comparison.ExitCode != ExitCode.Passed) && !IsPrepared && Databases.Count > 0;
+            return comparison.Warn(lacksData ? $"{AboutDatabases} {SameData}" : null, WarnOfMigration(comparison));
+        }
+
+        var cause = Settings is []
+            ? Phrases.Join(SameCode, AboutDatabases, SameData)!
+            : $"Both sides have the same code, so the different counts come from their data, or from {Phrases.List(Settings)}.";
+        return comparison.Finding switch
+        {
+            Finding.MoreWork => WithoutBlame(comparison) with { Sentence = cause },
+            Finding.LessWork or Finding.AcceptedWork => comparison.Warn(cause),
+            Finding.MoreFailures or Finding.Slower or Finding.Faster =>
+                comparison.Warn(Phrases.Join("Both sides have the same code.", IsPrepared ? null : AboutDatabases)),
+            Finding.NotComparable when !IsPrepared => comparison.Warn(AboutDatabases),
+            _ => comparison,
+        };
+    }
+
+    // A change of settings can be the regression, so it still fails.
+    private RunComparison WithoutBlame(RunComparison comparison)
+    {
+        var finding = Settings is [] ? Finding.NotComparable : Finding.MoreWork;
+        return new(comparison.Baseline, comparison.Candidate, comparison.Tolerance)
+        {
+            Finding = finding,
+            Rows = comparison.Rows,
+            Work = [.. (comparison.Work ?? []).Select(row => row.Finding == Finding.MoreWork ? Strip(row) : row)],
+        };
+
+        ComparedWork Strip(ComparedWork row) => new(row.Kind, row.Name, row.Baseline, row.Candidate)
+        {
+            Finding = finding,
+            Text = $"{row.Name} {CountWording.Change(row)}.",
+            ToAccept = finding == Finding.MoreWork ? row.ToAccept : null,
+        };
+    }
+
+    // Only the hook reads a database's history, and only that of EF Core.
+    private string? WarnOfMigration(RunComparison comparison)
+    {
+        var file = Code.FirstOrDefault(IsMigration);
+        var isChecked = comparison.Baseline.All(run => run.Work?.UnknownMigrations is not null);
+        return file is null || isChecked || comparison.ExitCode != ExitCode.Passed
+            ? null
+            : $"{file} has changed, so this result is only valid if each side gets a new database, as with --prepare.";
+    }
+}
