@@ -31,7 +31,7 @@ public sealed class HookTests(ITestOutputHelper output)
         var comparison = await slow.CompareWithAsync(main, exitCode: 1);
 
         var failed = comparison["work"]!.AsArray().Where(row => $"{row!["finding"]}" == "moreWork").ToList();
-        var text = string.Join('\n', failed.Select(row => row!["text"]).Concat(comparison["notes"]!.AsArray()));
+        var text = string.Join('\n', failed.Select(row => row!["text"]).Concat(comparison["warnings"]!.AsArray()));
         Assert.Matches(@"/page read 101 rows instead of 10, in Regressions.PageAsync \(Regressions.cs:13\)", text);
         Assert.Matches("/join read 81 rows instead of 30, in Regressions.JoinAsync", text);
         Assert.Matches("/search now scans Pictures, in Regressions.SearchAsync.* IX_Pictures_Title", text);
@@ -40,9 +40,9 @@ public sealed class HookTests(ITestOutputHelper output)
         Assert.Matches("/response sent 30 kB instead of 600 B", text);
         Assert.Matches("Regressions.BlockAsync .* blocks a thread", text);
         Assert.Matches("/calls now makes its calls one after another", text);
-        Assert.Matches("/empty never returned a row", text);
         Assert.DoesNotContain(failed, row => $"{row!["name"]}" is "GET /empty" or "GET /block" or "GET /calls");
-        await main.CompareWithAsync(slow, exitCode: 0);
+        var reverse = await main.CompareWithAsync(slow, exitCode: 0);
+        Assert.Matches("/empty never returned a row", $"{reverse["notes"]}");
         Array.ForEach(["page", "join", "bytes"], path => CheckBytes(slow, path));
     }
 
