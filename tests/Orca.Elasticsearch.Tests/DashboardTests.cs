@@ -26,6 +26,14 @@ public sealed partial class DashboardTests
         [.. Panels.Except(Lenses).Select(panel => JsonNode.Parse($"{panel.Json["embeddableConfig"]!["savedVis"]!["params"]!["spec"]}")!)];
 
     [Fact]
+    public void RunsCompared_Opened_ShowsNinetyDays()
+    {
+        var compared = Dashboards.Select(one => one["attributes"]!).Single(one => $"{one["title"]}" == "Orca: runs compared");
+
+        Assert.Equal("true now-90d now", $"{compared["timeRestore"]} {compared["timeFrom"]} {compared["timeTo"]}");
+    }
+
+    [Fact]
     public void Fields_OfColumns_HaveATypeThatFitsTheOperation() => Faults.None(
         from panel in Lenses
         from column in panel.Columns.Values
