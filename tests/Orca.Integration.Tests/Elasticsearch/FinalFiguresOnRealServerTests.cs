@@ -149,7 +149,11 @@ public sealed class FinalFiguresOnRealServerTests
         foreach (var (path, template) in JsonNode.Parse(text)!.AsObject())
         {
             template!["template"]?.AsObject().Remove("lifecycle");
-            template["composed_of"]?[0] = $"{template["composed_of"]![0]}-{_swarm}";
+            if (template["composed_of"] is JsonArray { Count: > 0 } components)
+            {
+                components[0] = $"{components[0]}-{_swarm}";
+            }
+
             await StoreServer.SendAsync(HttpMethod.Put, $"{path}-{_swarm}", template.ToJsonString());
         }
 
