@@ -17,7 +17,7 @@ var orca = builder.AddOrcaRunner(options =>
     options.NuGetConfigRoot ??= Path.Combine(builder.Environment.ContentRootPath, "feeds");
     options.Cache ??= cache.FullName;
 }).Authorize(teams.Allow);
-builder.AddOrcaDashboard();
+builder.AddOrcaDashboard(dashboard => dashboard.BackLink = "/");
 
 if (builder.Configuration.GetSection("Orca:Redis").Exists())
 {

@@ -28,6 +28,9 @@ public sealed class DashboardOptions
     /// </summary>
     /// <remarks>Choosing a program builds it, and runs its code on this machine.</remarks>
     public string? TestFolder { get; set; }
+
+    /// <summary>Gets or sets the path or address of a link on each page back to your site, such as <c>/</c>. Default: none.</summary>
+    public string? BackLink { get; set; }
 }
 
 internal sealed class DashboardOptionsRules(IConfiguration configuration) : IValidateOptions<DashboardOptions>
@@ -41,6 +44,8 @@ internal sealed class DashboardOptionsRules(IConfiguration configuration) : IVal
         checks.Require(
             string.IsNullOrWhiteSpace(options.TestFolder) || Directory.Exists(options.TestFolder),
             $"Orca:Dashboard:TestFolder names '{options.TestFolder}', which isn't a folder. Name the folder of your tests.");
+        checks.Require(
+            IsLink(options.BackLink), $"Orca:Dashboard:BackLink is '{options.BackLink}'. Write a path such as /, or an HTTP address.");
         foreach (var host in options.Hosts)
         {
             checks.Require(Uri.CheckHostName(host is ['*', '.', .. var domain] ? domain : host) != UriHostNameType.Unknown, $"Orca:Dashboard:Hosts (--host) has '{host}'. Write a name without scheme and port, such as load.example.");
@@ -53,6 +58,9 @@ internal sealed class DashboardOptionsRules(IConfiguration configuration) : IVal
 
         return checks.Result;
     }
+
+    private static bool IsLink(string? link) =>
+        link is null or "" or ['/', ..] || (Uri.TryCreate(link, UriKind.Absolute, out var address) && address.Scheme is "http" or "https");
 
     private static bool IsToken(string? token) => token is null || (token.Length is >= 16 and <= 200 && !token.AsSpan().ContainsAnyExceptInRange('!', '~'));
 }

@@ -7,8 +7,10 @@ using Orca.Hosting.History;
 namespace Orca.Dashboard;
 
 /// <summary>The history of each test, and the runs that only the store has.</summary>
-internal sealed class HistoryEndpoints(RunCatalog catalog)
+internal sealed class HistoryEndpoints(RunCatalog catalog, RecentChanges changes)
 {
+    private static readonly TimeSpan WaitForChanges = TimeSpan.FromSeconds(10);
+
     public void Map(GuardedRoutes routes)
     {
         routes.Get("history", ShowTestAsync);
@@ -20,7 +22,7 @@ internal sealed class HistoryEndpoints(RunCatalog catalog)
         var all = await catalog.ListAsync(visit.Aborted);
         if (!visit.Context.Request.Query.ContainsKey("test"))
         {
-            return TestCards.Show(visit, all);
+            return TestCards.Show(visit, await changes.ListAsync(all, WaitForChanges, visit.Aborted), all.Problem);
         }
 
         var name = visit.Query("test");
@@ -31,9 +33,12 @@ internal sealed class HistoryEndpoints(RunCatalog catalog)
         }
 
         var skip = int.TryParse(visit.Query("skip"), out var number) ? number : 0;
-        var history = new TestHistory(runs, visit.Query("load"), visit.Query("branch"), skip);
-        var read = await catalog.ReadAsync(history.Runs, visit.Aborted);
-        return new TrendPage(visit, history).Show(read.Figures, read.Problem ?? all.Problem);
+        var variants = TestVariant.List(runs);
+        var chosen = variants.Find(variant => variant.Latest.Load == visit.Query("load")) ?? variants[0];
+        var history = new TestHistory(chosen, visit.Query("branch"), skip);
+        var read = await catalog.ReadAsync([.. history.Runs.Union(history.Compared)], visit.Aborted);
+        return new TrendPage(visit, variants, history, HistoryChanges.Find(history, read))
+            .Show(history.Runs.ConvertAll(run => read.Figures[run]), read.Problem ?? all.Problem);
     }
 
     private async Task<IResult> ShowRunAsync(Visit visit)
@@ -51,6 +56,6 @@ internal sealed class HistoryEndpoints(RunCatalog catalog)
         }
 
         var read = await catalog.ReadAsync([found], visit.Aborted);
-        return StoredRunPage.Show(visit, found, read.Figures[0], read.Problem);
+        return StoredRunPage.Show(visit, found, read.Figures[found], read.Problem);
     }
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Logging;
 using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
 using Orca.Dashboard.Pages;
 using Orca.Dashboard.Runs;
 using Orca.Dashboard.Starting;
@@ -19,6 +20,7 @@ internal sealed class HomeEndpoints(
     SwarmWatch swarm,
     ReportHistory history,
     RunCatalog catalog,
+    RecentChanges changes,
     StartChecker checker,
     OrcaRunner runner,
     RunFinder finder,
@@ -27,6 +29,8 @@ internal sealed class HomeEndpoints(
     ILogger<HomeEndpoints> logger)
 {
     private const int MostCompared = 20;
+
+    private static readonly TimeSpan WaitForChanges = TimeSpan.FromMilliseconds(100);
 
     public void Map(GuardedRoutes routes)
     {
@@ -58,7 +62,8 @@ internal sealed class HomeEndpoints(
     {
         var going = board.Going.Select(RunView.Of).Where(view => view is { IsOver: false, Progress: not null });
         var finished = await catalog.ListKnownAsync(visit.Aborted);
-        return new(visit, [.. going], swarm, await history.ListRowsAsync(visit.Aborted), finished, clock.GetUtcNow());
+        var tests = await changes.ListAsync(finished, WaitForChanges, visit.Aborted);
+        return new(visit, [.. going], swarm, await history.ListRowsAsync(visit.Aborted), finished, tests, clock.GetUtcNow());
     }
 
     private async Task<IResult> ShowOverviewAsync(Visit visit) =>

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Dashboard;
 using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
 using Orca.Dashboard.Starting;
 using Orca.Hosting.History;
 using Orca.Hosting.Leaders;
@@ -31,6 +32,7 @@ public static class OrcaDashboardExtensions
             services.AddSingleton<DashboardRole>().AddSingleton<AccessGuard>().AddSingleton<StartChecker>().AddSingleton<TestFolder>();
             services.AddSingleton<RunEndpoints>().AddSingleton<HomeEndpoints>().AddSingleton<HistoryEndpoints>();
             services.AddHostedService(static provider => provider.GetRequiredService<RunCatalog>());
+            services.AddSingleton<RecentChanges>().AddHostedService(static provider => provider.GetRequiredService<RecentChanges>());
         }
 
         return new(configure is null ? services : services.Configure(configure));

@@ -167,9 +167,9 @@ internal sealed class ElasticsearchArchive(ElasticsearchOptions options, string 
         // The server's own reason for a rejection names the user or the key.
         return new Problem(response.Status switch
         {
-            0 => $"The dashboard can't reach Elasticsearch ({response.Reason}), so stored runs are missing until it's back.",
-            401 => "Elasticsearch rejects the dashboard's credentials, so stored runs are missing: set Orca__Elasticsearch__ApiKey.",
-            403 => $"Elasticsearch forbids the search, so stored runs are missing: give the dashboard's key 'read' on {index}.",
+            0 => $"Orca can't reach Elasticsearch ({response.Reason}), so stored runs are missing until it's back.",
+            401 => "Elasticsearch rejects Orca's credentials, so stored runs are missing: set Orca__Elasticsearch__ApiKey.",
+            403 => $"Elasticsearch forbids the search, so stored runs are missing: give Orca's key 'read' on {index}.",
             400 => $"Elasticsearch rejects the search of {index}, so stored runs are missing: {response.Reason}.",
             _ => $"Elasticsearch returned status {response.Status} without results, so stored runs are missing: check it and its address.",
         });

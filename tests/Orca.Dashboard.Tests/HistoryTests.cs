@@ -196,8 +196,8 @@ public sealed class HistoryTests : HostedDashboard
             Write($"{i}", RunReportJson.Write(Sample with { RunId = $"{i}", Plan = plan }));
         }
 
-        var trends = Regex.Matches(await Client.GetStringAsync("./", Ct), @">(\d) runs · [^<]*shop:(\d+)<");
-        Assert.Equal(["2 5000", "3 5001"], trends.Select(trend => $"{trend.Groups[1]} {trend.Groups[2]}").Order());
+        var trends = Regex.Matches(await Client.GetStringAsync("./", Ct), @"shop:(\d+)</span>\s+<em.*\s+<small>(\d) runs · ");
+        Assert.Equal(["2 5000", "3 5001"], trends.Select(trend => $"{trend.Groups[2]} {trend.Groups[1]}").Order());
     }
 
     [Fact]

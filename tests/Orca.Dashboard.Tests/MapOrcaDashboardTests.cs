@@ -36,6 +36,7 @@ public sealed class MapOrcaDashboardTests : HostedDashboard
         var page = await response.Content.ReadAsStringAsync(Ct);
 
         Assert.Equal((looking, operating), ((int)response.StatusCode, await StatusOfAsync("POST api/check")));
+        Assert.Equal(looking == 200, page.Contains("href=\"/portal\">Back to site<", StringComparison.Ordinal));
         Assert.Equal((looking == 200, operating == 200), (page.Contains("data-root=\"/load/\"", StringComparison.Ordinal), page.Contains(">Start a run<", StringComparison.Ordinal)));
     }
 
@@ -44,7 +45,7 @@ public sealed class MapOrcaDashboardTests : HostedDashboard
         builder.Services.AddDataProtection().PersistKeysToFileSystem(new(Shop.Folder));
         builder.Services.AddAuthentication().AddBearerToken();
         builder.Services.AddAuthorizationBuilder().AddPolicy("load", policy => policy.RequireRole("developer", "tester")).AddPolicy("operate", policy => policy.RequireRole("tester"));
-        builder.AddOrcaDashboard(options => options.OperatePolicy = "operate");
+        builder.AddOrcaDashboard(options => (options.OperatePolicy, options.BackLink) = ("operate", "/portal"));
         var app = builder.Build();
         app.MapOrcaDashboard("/load").RequireAuthorization("load");
         app.MapGet("/sign-in/{role}", (string role) => TypedResults.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Role, role)], "test"))));

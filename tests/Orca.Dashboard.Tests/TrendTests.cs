@@ -46,7 +46,40 @@ public sealed class TrendTests : HostedDashboard
         Assert.Equal("night-5 apart, night-6, night-7 apart", await ListAsync(""));
         Assert.Equal("night-6", await ListAsync("&branch=a%26b"));
         Assert.Equal("night-1", await ListAsync($"&load={faster.Fingerprint} https://shop.test"));
-        Assert.Equal(4, Regex.Count(await Client.GetStringAsync("history", Ct), "Charts over time"));
+        var tests = await Client.GetStringAsync("history", Ct);
+        Assert.Equal(1, Regex.Count(tests, $"<h3>{Name}</h3>"));
+        Assert.Equal(
+            ["rate 10 · https://shop.test", "rate 10 · http://shop.test", "rate 10 · https://shop.test/v2", "rate 20 · https://shop.test"],
+            Regex.Matches(tests, @"[^<>]+(?=</span>\s+<em)").Select(name => name.Value));
+    }
+
+    [Fact]
+    public async Task Change_OfAStep_IsSaidOnBothPagesAndMarkedInItsCharts()
+    {
+        Write([.. Enumerable.Range(10, 12).Select(night => Make(night) with { Packages = [new("a", night < 14 ? "1.0" : "2.0", "")] })]);
+
+        foreach (var path in (string[])["history", "./", $"history?test={Name}"])
+        {
+            var sentence = Assert.Single(Regex.Matches(await Client.GetStringAsync(path, Ct), "<b>shop/step 03 became slower</b>.*\n.*"));
+            Assert.EndsWith("after commit c0de0017, by c0de0018.", sentence.Value, StringComparison.Ordinal);
+        }
+
+        var page = await OpenAsync("");
+        var marks = page["charts"]!.AsArray()
+            .SelectMany(chart => chart!["changes"]!.AsArray().Select(mark => $"{chart["title"]} {chart["label"]} {mark!["place"]}"));
+        Assert.Equal(["step 03 p50 8", "GET /page-3 p50 8", "all scenarios p50 without think time 8"], marks);
+        Assert.Equal("package 1.0 → 2.0", $"{page["runs"]![4]!["differences"]}");
+    }
+
+    [Fact]
+    public async Task Home_TestOfAQueue_ShowsTheDeliveries()
+    {
+        Write(Make(1) with { Queues = [new() { Name = "orders", Delay = new() { Count = 1, P99 = 789 } }] });
+
+        var page = await Client.GetStringAsync("./", Ct);
+
+        Assert.Contains("<b>789 ms</b> of deliveries", page, StringComparison.Ordinal);
+        Assert.Contains(">789 ms<br><small>of deliveries", page, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -126,7 +159,7 @@ public sealed class TrendTests : HostedDashboard
     {
         List<FinishedRun> runs = [.. Enumerable.Range(1, 601).Reverse().Select(night => new FinishedRun(RunSummary.Of(Make(night, 1))))];
 
-        var pages = ((int[])[500, 250, -1]).Select(skip => new TestHistory(runs, "", "", skip));
+        var pages = ((int[])[500, 250, -1]).Select(skip => new TestHistory(TestVariant.List(runs)[0], "", skip));
 
         Assert.Equal(runs, pages.SelectMany(page => page.Runs).Reverse());
     }
@@ -154,7 +187,9 @@ public sealed class TrendTests : HostedDashboard
     public async Task Charts_QueueAfterTheIntervals_IsRead()
     {
         var plan = JsonElement.Parse("""{ "queues": { "orders": {} } }""");
-        Write(Make(1) with { Plan = plan, Queues = [new() { Name = "orders", Lost = 3 }] });
+        var report = JsonNode.Parse(RunReportJson.Write(Make(1) with { Plan = plan }))!;
+        report["queues"] = JsonNode.Parse("""[{ "name": "orders", "lost": 3 }]""");
+        Write("as in 2.6", report.ToJsonString());
 
         Assert.Equal([3], await ReadAsync("orders", "lost", "&figure=lost"));
     }

@@ -26,8 +26,8 @@ public sealed class PrivilegesTests
     }
 
     [Theory]
-    [InlineData(null, "forbids the search, so stored runs are missing: give the dashboard's key 'read' on orca-runs-default.")]
-    [InlineData("ApiKey other", "rejects the dashboard's credentials, so stored runs are missing: set Orca__Elasticsearch__ApiKey.")]
+    [InlineData(null, "forbids the search, so stored runs are missing: give Orca's key 'read' on orca-runs-default.")]
+    [InlineData("ApiKey other", "rejects Orca's credentials, so stored runs are missing: set Orca__Elasticsearch__ApiKey.")]
     public async Task ListAsync_Rejected_SaysWhyWithoutTheUser(string? required, string sentence)
     {
         await using var server = await FakeElasticsearch.StartAsync();

@@ -24,6 +24,8 @@ internal sealed class AccessGuard(IOptions<DashboardOptions> configured, TimePro
     /// <summary>Gets the token that may operate.</summary>
     public string Token { get; } = configured.Value.Token ?? CreateToken();
 
+    public string? BackLink => _options.BackLink;
+
     /// <summary>Creates a token that signs in once. Other users of the machine can read the command line of a browser.</summary>
     public string CreateTicket() => _ticket = CreateToken();
 

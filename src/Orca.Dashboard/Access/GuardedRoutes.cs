@@ -58,7 +58,10 @@ internal sealed class GuardedRoutes(IEndpointRouteBuilder routes, AccessGuard gu
         (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers.CacheControl) = (PageFrame.Policy, "nosniff", "no-store");
         headers["Referrer-Policy"] = "same-origin";
         var home = context.RequestServices.GetRequiredService<LinkGenerator>().GetPathByName(context, HomeName, context.Request.RouteValues)?.Split('?')[0];
-        var visit = new Visit(context, await guard.GetRightAsync(context), $"{home?.TrimEnd('/')}/", HasHome: home is not null);
+        var visit = new Visit(context, await guard.GetRightAsync(context), $"{home?.TrimEnd('/')}/", HasHome: home is not null)
+        {
+            BackLink = guard.BackLink,
+        };
         await (Admit(visit) ?? await answer(visit)).ExecuteAsync(context);
     };
 

@@ -30,6 +30,9 @@ internal sealed record Visit(HttpContext Context, Right Right, string Root, bool
     /// <summary>Gets whether the host's rules keep the sender from changing and stopping the run on the page.</summary>
     public bool IsOnlooker { get; init; }
 
+    /// <summary>Gets the address of the site that hosts the dashboard, or null.</summary>
+    public string? BackLink { get; init; }
+
     public bool MaySteer => MayOperate && !IsOnlooker;
 
     public bool MayStart => MayOperate && HasHome;

@@ -1,3 +1,4 @@
+using Orca.Hosting.History;
 using Orca.Results;
 using Orca.Results.Trends;
 
@@ -6,6 +7,13 @@ namespace Orca.Dashboard.History;
 /// <summary>One figure of one subject, with a value for each run. A run that lacks the figure has null.</summary>
 internal sealed record TrendChart(string Kind, string Title, string Label, string Unit, double?[] Values)
 {
+    private Func<MetricChange, bool> IsAbout { get; init; } = _ => false;
+
+    private string Metric { get; init; } = "";
+
+    /// <summary>Gets the lasting changes of the figure.</summary>
+    public List<ChangeMark> Changes { get; private init; } = [];
+
     /// <summary>Gets the limit of a threshold in each run.</summary>
     public double?[]? Limits { get; private init; }
 
@@ -26,7 +34,7 @@ internal sealed record TrendChart(string Kind, string Title, string Label, strin
     /// <summary>Creates a chart for each threshold, and for each other subject that has a statistic.</summary>
     public static List<TrendChart> List(List<List<FinalFigures>> runs, string statistic)
     {
-        // A single scenario has the figures of the whole run.
+        // A single scenario has the figures of the whole run, so that chart shows its changes.
         var hasScenarios = FigureNames.HasSeveralScenarios(runs.SelectMany(run => run));
         return
         [
@@ -39,13 +47,28 @@ internal sealed record TrendChart(string Kind, string Title, string Label, strin
         ];
     }
 
+    public bool Shows(MetricChange change) => change.Metric == Metric && IsAbout(change);
+
+    public TrendChart Mark(List<HistoryChange> changes, List<FinishedRun> runs) => this with
+    {
+        Changes =
+        [
+            .. from change in changes
+               where change.Metrics.Exists(Shows) && runs.Contains(change.First)
+               select new ChangeMark(runs.IndexOf(change.First), change.Lead.IsWorse),
+        ],
+    };
+
     private static TrendChart Create(FinalFigures?[] subject, FinalFigures latest, string name, bool withScenario)
     {
         var title = FigureNames.GetTitle(latest, withScenario);
         var values = Array.ConvertAll(subject, figures => FigureNames.GetValue(figures, name));
+        var isOnlyScenario = latest.Kind == SubjectKind.Run && !withScenario;
         var places = Enumerable.Range(0, subject.Length);
         return new(latest.Kind, title, FigureNames.GetLabel(name), FigureNames.GetUnit(latest, name), values)
         {
+            Metric = name,
+            IsAbout = change => change.IsAbout(latest) || (isOnlyScenario && change.Subject.Kind == SubjectKind.Scenario),
             Limits = latest.Kind == SubjectKind.Threshold ? Array.ConvertAll(subject, figures => figures?.Find("limit")) : null,
             Failed = [.. places.Where(place => subject[place]?.Result == "failed" || subject[place]?.Find("failed_share") > 0.01)],
             Uncertain = [.. places.Where(place => subject[place]?.IsUncertain(name) == true)],
@@ -89,3 +112,6 @@ internal sealed record TrendChart(string Kind, string Title, string Label, strin
 
     private sealed record Identity(string Kind, string? Scenario, string Name, string? Unit);
 }
+
+/// <summary>The place of the first run after a lasting change.</summary>
+internal sealed record ChangeMark(int Place, bool IsWorse);

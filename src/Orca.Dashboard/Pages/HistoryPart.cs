@@ -1,4 +1,5 @@
 using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
 using Orca.Hosting.History;
 using Orca.Plans;
 using Orca.Results.Text;
@@ -7,10 +8,10 @@ using Orca.Results.Views;
 namespace Orca.Dashboard.Pages;
 
 /// <summary>Writes the history: a card for each test, and one page of the rows that the filter leaves.</summary>
-internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, FinishedRuns finished, DateTimeOffset now)
+internal sealed class HistoryPart(
+    Visit visit, IReadOnlyList<HistoryEntry> all, FinishedRuns finished, List<TestNews> tests, DateTimeOffset now)
 {
     private const int MostTests = 8;
-    private const string ActiveMark = $"<br><small>{WorkText.WithoutThinking}</small>";
 
     private readonly string _plan = visit.Query("plan");
     private readonly PastSeries? _series = all.OfType<PastSeries>().FirstOrDefault(series => series.Folder == visit.Query("series"));
@@ -24,8 +25,9 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
             <input type="search" id="filter" data-kept value="{visit.Query("q")}" placeholder="Filter by plan, tag, or words" aria-label="Filter the history"></div>
             """);
         PageFrame.WriteProblem(finished.Problem, page);
-        var runs = finished.Runs.Where(run => _series is null && words.All(word => Matches(run, word)));
-        TestCards.Write(visit, runs, MostTests, page);
+        var matching = tests.Select(test => new TestNews(
+            test.Variants.FindAll(news => news.Variant.Runs.Exists(run => words.All(word => Matches(run, word))))));
+        TestCards.Write(visit, [.. matching.Where(test => _series is null && test.Variants.Count > 0)], MostTests, page);
         page.Add($"<div id=\"past\">");
         if (_plan.Length > 0)
         {
@@ -44,20 +46,24 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         page.Add($"</div></section><div id=\"tray\" data-kept hidden><span role=\"status\"></span><a class=\"button primary\">Compare them</a></div>");
     }
 
-    private static IEnumerable<string> GetTags(IReadOnlyDictionary<string, string>? tags) =>
-        tags?.Where(tag => tag.Key != FeedPositions.Name).Select(tag => $"{tag.Key}={tag.Value}") ?? [];
+    private static IEnumerable<string> GetTags(IReadOnlyDictionary<string, string>? tags, bool isWhole = false) =>
+        tags?.Where(tag => tag.Key != FeedPositions.Name)
+            .Select(tag => $"{tag.Key}={(isWhole ? tag.Value : FinishedRun.ShortenHash(tag.Value))}") ?? [];
 
     // A whole tag must match exactly, so that pr=4 doesn't find pr=41.
-    private static bool Matches(string word, IEnumerable<string> tags, params string?[] texts) =>
-        word.Contains('=', StringComparison.Ordinal) && !word.EndsWith('=')
-            ? tags.Any(tag => tag.Split(' ')[0].Equals(word, StringComparison.OrdinalIgnoreCase))
-            : tags.Concat(texts).Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
+    private static bool Matches(string word, IReadOnlyDictionary<string, string>? tags, params string?[] texts)
+    {
+        var shownAndWhole = GetTags(tags).Concat(GetTags(tags, isWhole: true));
+        return word.Contains('=', StringComparison.Ordinal) && !word.EndsWith('=')
+            ? shownAndWhole.Any(tag => tag.Split(' ')[0].Equals(word, StringComparison.OrdinalIgnoreCase))
+            : shownAndWhole.Concat(texts).Any(text => text?.Contains(word, StringComparison.OrdinalIgnoreCase) == true);
+    }
 
     private static bool Matches(FinishedRun run, string word) => Matches(
-        word, GetTags(run.Summary.Tags), run.Summary.Name, run.Summary.Id, run.Summary.StartedBy, run.Verdict, run.Summary.Sentence);
+        word, run.Summary.Tags, run.Summary.Name, run.Summary.Id, run.Summary.StartedBy, run.Verdict, run.Summary.Sentence);
 
     private bool Matches(HistoryEntry run, string word) =>
-        Matches(word, GetTags(run.Head?.Tags), run.Name, run.Head?.RunId, run.Head?.StartedBy, GetWord(run), run.Sentence,
+        Matches(word, run.Head?.Tags, run.Name, run.Head?.RunId, run.Head?.StartedBy, GetWord(run), run.Sentence,
             (run as PastSeries)?.Kind);
 
     private string GetWord(HistoryEntry row) => row.IsRunning(now) ? "running" : row.Word;
@@ -90,9 +96,12 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         <input type="checkbox" value="{run.Folder}" aria-label="Compare {run.Folder}"{Trusted.If(run.IsDamaged, " disabled")}>
         """));
 
-    private static Cell CreateP99(PastRun run) => run.ActiveP99 is not { } active
-        ? Cell.Time(run.P99)
-        : Cell.Time(active) with { Html = PageFrame.Part(cell => cell.Add($"{Figures.Time(active)}{new Trusted(ActiveMark)}")) };
+    private static Cell CreateP99(PastRun run) => run.Summary?.GetP99() is (var time, { } kind)
+        ? Cell.Time(time) with { Html = PageFrame.Part(cell => cell.Add($"{Figures.Time(time)}<br><small>{kind}</small>")) }
+        : Cell.Time(run.P99);
+
+    /// <summary>Lets a name such as Acme.Shop.LoadTests wrap between its words.</summary>
+    public static Trusted BreakAtDots(string name) => new(Markup.Escape(name).Replace(".", ".<wbr>", StringComparison.Ordinal));
 
     public static Cell CreateTime(DateTime utc) => Cell.Figure("", null) with
     {
@@ -106,7 +115,7 @@ internal sealed class HistoryPart(Visit visit, IReadOnlyList<HistoryEntry> all, 
         TableColumn<HistoryEntry>[] columns =
         [
             new("what happened", row => Draw(cell => WriteSentence(row, cell))),
-            new("plan", row => row.Name ?? "", Priority.High),
+            new("plan", row => new Cell(row.Name ?? "") { Html = BreakAtDots(row.Name ?? "") }, Priority.High),
             new("started by", row => row.Head?.StartedBy is { } user ? new Cell(user) : null, Priority.Low),
             new("tags", row => string.Join(' ', GetTags(row.Head?.Tags)) is { Length: > 0 } tags ? new Cell(tags) : null, Priority.Low),
             new("p99", row => row is PastRun run ? CreateP99(run) : null, Priority.High),

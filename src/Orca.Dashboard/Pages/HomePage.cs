@@ -1,4 +1,5 @@
 using Orca.Dashboard.Access;
+using Orca.Dashboard.History;
 using Orca.Dashboard.Runs;
 using Orca.Hosting.History;
 using Orca.Hosting.Leaders;
@@ -14,6 +15,7 @@ internal sealed class HomePage(
     SwarmWatch swarm,
     IReadOnlyList<HistoryEntry> past,
     FinishedRuns finished,
+    List<TestNews> tests,
     DateTimeOffset now)
 {
     public const int MostRows = 50;
@@ -45,7 +47,7 @@ internal sealed class HomePage(
         }
 
         page.Add($"</div>");
-        new HistoryPart(visit, rows, finished, now).Write(page);
+        new HistoryPart(visit, rows, finished, tests, now).Write(page);
     }
 
     private static string NameOwner(Results.RunReport report) => report.StartedBy is { } user ? $"by {user}" : "";
@@ -59,7 +61,7 @@ internal sealed class HomePage(
         var (report, plan) = (view.Report, view.Progress!.Plan);
         page.Add($"""
             <a class="card going" data-key="{report.RunId}" href="{visit.Root}runs/{Uri.EscapeDataString(report.RunId)}">
-            <header><h2>{report.Name}</h2><small>{NameOwner(report)}</small><p>{report.Sentence.Text}</p>
+            <header><h2>{HistoryPart.BreakAtDots(report.Name)}</h2><small>{NameOwner(report)}</small><p>{report.Sentence.Text}</p>
             <span class="verdict {HistoryEntry.GetTone(report)}">{view.Word}</span></header>
             """);
         LoadShape.Of(plan.Scenarios, view.Changes)?.Draw(report.RunTime, page);

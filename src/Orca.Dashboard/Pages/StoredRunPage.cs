@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Access;
-using Orca.Dashboard.History;
 using Orca.Hosting.History;
 using Orca.Results.Text;
 using Orca.Results.Trends;
@@ -39,7 +38,7 @@ internal static class StoredRunPage
         }
 
         page.Add($"""
-            </p><p>The report isn't on this machine, so these are the figures in Elasticsearch.
+            </p><p>The report isn't on this machine, so these are the metrics in Elasticsearch.
             <a href="{run.GetHistoryLink(visit.Root)}">Show the test's history</a></p></section>
             """);
     }

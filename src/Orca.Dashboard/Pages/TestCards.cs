@@ -1,42 +1,46 @@
 using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
-using Orca.Hosting.History;
 using Orca.Results.Text;
+using Orca.Results.Trends;
 
 namespace Orca.Dashboard.Pages;
 
-/// <summary>Writes a link to the history of each test, for each of its loads and targets.</summary>
+/// <summary>Writes a card for each test, with the latest changes of its variants, and links to their histories.</summary>
 internal static class TestCards
 {
-    public static IResult Show(Visit visit, FinishedRuns all) => new PageFrame(visit, "Tests") { Name = "Tests" }.Show(page =>
-    {
-        page.Add($"<h1 class=\"headline\">{(all.Runs.Count == 0 ? "No runs found." : "Choose a test to see its history.")}</h1>");
-        PageFrame.WriteProblem(all.Problem, page);
-        Write(visit, all.Runs, int.MaxValue, page);
-    });
+    private const int MostVariants = 4, MostChanges = 2;
 
-    public static void Write(Visit visit, IEnumerable<FinishedRun> runs, int most, Markup page)
-    {
-        // Tests with one run would push out those that have a trend.
-        var groups = runs.GroupBy(run => run.Summary.Name).SelectMany(TestHistory.GroupByLoad)
-            .OrderBy(group => group.Runs.Count == 1).ThenByDescending(group => group.Latest.Summary.Time).ToList();
-        page.Add($"<nav class=\"plans\" id=\"plans\" aria-label=\"The history of each test\">");
-        foreach (var group in groups.Take(most))
+    public static IResult Show(Visit visit, List<TestNews> tests, Problem? problem) =>
+        new PageFrame(visit, "Tests") { Name = "Tests" }.Show(page =>
         {
-            var latest = group.Latest.Summary;
-            var times = latest.ActiveP99 is null ? "" : $" {WorkText.WithoutThinking}";
-            var link = group.Latest.GetHistoryLink(visit.Root);
-            page.Add($"""
-                <a class="card" href="{link}" data-key="{link}"><span>{latest.Name}</span>
-                <em class="{group.Latest.Verdict}">{group.Latest.Verdict}</em>
-                <small>{Describe(group)}</small>
-                <small>last p99 <b>{Figures.Time(latest.ActiveP99 ?? latest.ResponseP99)}</b>{times}</small>
-                <u>Charts over time</u></a>
-                """);
+            page.Add($"<h1 class=\"headline\">{(tests.Count == 0 ? "No runs found." : "Choose a test to see its history.")}</h1>");
+            PageFrame.WriteProblem(problem, page);
+            Write(visit, tests, int.MaxValue, page);
+        });
+
+    public static void Write(Visit visit, List<TestNews> tests, int most, Markup page)
+    {
+        page.Add($"<nav class=\"plans\" id=\"plans\" aria-label=\"The history of each test\">");
+        foreach (var test in tests.OrderBy(test => test.Variants.Min(GetRank)).Take(most))
+        {
+            var latest = test.Variants[0].Variant.Latest;
+            page.Add($"<div class=\"card\" data-key=\"{latest.Summary.Name}\"><h3>{HistoryPart.BreakAtDots(latest.Summary.Name)}</h3>");
+            foreach (var variant in test.Variants.OrderBy(GetRank).Take(MostVariants))
+            {
+                WriteVariant(visit, variant, page);
+            }
+
+            if (test.Variants.Count > MostVariants)
+            {
+                var more = Figures.Count(test.Variants.Count - MostVariants, "more variant");
+                page.Add($"<a href=\"{latest.GetHistoryLink(visit.Root)}#choose-load\"><u>{more}</u></a>");
+            }
+
+            page.Add($"</div>");
         }
 
-        if (groups.Count > most)
+        if (tests.Count > most)
         {
             page.Add($"<a class=\"full\" href=\"{visit.Root}history\">Show all tests</a>");
         }
@@ -44,13 +48,34 @@ internal static class TestCards
         page.Add($"</nav>");
     }
 
-    /// <summary>Such as <c>30 runs · plan 3fa2 · 100/s · https://shop.example</c>.</summary>
-    public static string Describe(RunGroup group)
+    // Bad news comes first. Single runs would push out those that have a trend.
+    private static int GetRank(VariantNews news) =>
+        (news.Changes.Exists(change => change.Lead.IsWorse), news.Variant.Runs.Count) switch { (true, _) => 0, (_, > 1) => 1, _ => 2 };
+
+    private static void WriteVariant(Visit visit, VariantNews news, Markup page)
     {
-        var latest = group.Latest.Summary;
-        var typical = group.Runs.Find(run => run.Flaw is null)?.Summary ?? latest;
-        var plan = latest.Fingerprint is { Length: > 4 } hash ? $"plan {hash[..4]}" : null;
-        var rate = typical.Rate is { } known ? Figures.Rate(Math.Round(known, 1)) : null;
-        return string.Join(" · ", new[] { Figures.Count(group.Runs.Count, "run"), plan, rate, latest.Target }.OfType<string>());
+        var (variant, latest) = (news.Variant, news.Variant.Latest);
+        var (p99, kind) = latest.Summary.GetP99();
+        page.Add($"""
+            <a href="{latest.GetHistoryLink(visit.Root)}"><span>{variant.Name}</span>
+            <em class="{latest.Verdict}">last run {latest.Verdict}</em>
+            <small>{Figures.Count(variant.Runs.Count, "run")} · last p99 <b>{Figures.Time(p99)}</b>{$" {kind}".TrimEnd()}</small>
+            """);
+        foreach (var change in news.Changes.Take(MostChanges))
+        {
+            page.Add($"<p class=\"change {ChangeList.GetTone(change)}\">{ChangeList.Say(change)}</p>");
+        }
+
+        page.Add($"<small>{Remark(news)} <u>Charts over time</u></small></a>");
     }
+
+    private static string Remark(VariantNews news) => (news.Found, news.Changes.Count) switch
+    {
+        (null, _) when news.Variant.Runs.Count >= ChangePoints.FewestRuns => "Looking for changes…",
+        ({ Problem: { } problem }, _) => problem.What,
+        (null or { HasEnoughRuns: false }, _) => "Too few runs to find a change.",
+        ({ Runs: var runs }, 0) => $"No lasting change in the last {Math.Min(runs, RecentChanges.ShownRuns)} valid runs.",
+        (_, > MostChanges and var count) => $"And {Figures.Count(count - MostChanges, "earlier change")}.",
+        _ => "",
+    };
 }

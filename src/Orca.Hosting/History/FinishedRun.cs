@@ -1,4 +1,6 @@
+using System.Globalization;
 using Orca.Plans;
+using Orca.Results.Text;
 using Orca.Results.Trends;
 
 namespace Orca.Hosting.History;
@@ -10,8 +12,8 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
 {
     private const int ShortHash = 8, FullHash = 40;
 
-    /// <summary>Gets what the runs of a test share if a line may join them: the load and the target. Null if those are unknown.</summary>
-    public string? Load { get; } = Summary.Fingerprint is null ? null : $"{Summary.Fingerprint} {Summary.Target}".TrimEnd();
+    /// <summary>Gets what the runs of a test share if a line may join them: load, target, and requests. Null if unknown.</summary>
+    public string? Load { get; init; } = Summary.Fingerprint is null ? null : $"{Summary.Fingerprint} {Summary.Target}".TrimEnd();
 
     /// <summary>Gets why no line joins the run with others, or null.</summary>
     public string? Flaw => Summary.Flaw ?? (Load is null ? "load and target unknown" : null);
@@ -21,14 +23,40 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
     /// <summary>Gets the verdict, and the flaw if that is something else.</summary>
     public string State => Flaw is null || Flaw == Verdict ? Verdict : $"{Verdict}, {Flaw}";
 
-    public string? Branch => Summary.Tags.GetValueOrDefault(RevisionTags.Branch);
+    public string? Branch => Summary.Tags.GetValueOrDefault(RevisionTags.Branch) is { Length: > 0 } name ? name : null;
 
     /// <summary>Gets the commit, shortened if it is a hash.</summary>
-    public string? Commit => Summary.Tags.GetValueOrDefault(RevisionTags.Commit) switch
+    public string? Commit => ShortenHash(Summary.Tags.GetValueOrDefault(RevisionTags.Commit));
+
+    public static string? ShortenHash(string? text) => text switch
     {
         { Length: >= FullHash } hash when hash.All(char.IsAsciiHexDigit) => hash[..ShortHash],
         var other => other,
     };
+
+    /// <summary>Returns the day in UTC, with its year if that isn't the year of a later run.</summary>
+    public string SayDay(FinishedRun later) => Summary.Time.UtcDateTime.ToString(
+        Summary.Time.UtcDateTime.Year == later.Summary.Time.UtcDateTime.Year ? "MMM d" : "MMM d, yyyy", CultureInfo.InvariantCulture);
+
+    /// <summary>Lists what is known to differ from an earlier run on the side of the test, such as <c>package 1.0.0 → 2.0.0</c>.</summary>
+    public List<string> ListDifferences(FinishedRun earlier)
+    {
+        List<string> differences = [];
+        Compare("package ", run => run.PackageVersion);
+        Compare("", run => run.Setup is { } setup ? $"{Figures.Count(setup.Drones, "drone")} with {SayProcessors(setup)}" : null);
+        Compare("Orca ", run => run.Setup?.OrcaVersion ?? "2.6 or earlier");
+        return differences;
+
+        void Compare(string label, Func<RunSummary, string?> read)
+        {
+            if (read(earlier.Summary) is { } before && read(Summary) is { } after && before != after)
+            {
+                differences.Add($"{label}{before} → {after}");
+            }
+        }
+
+        static string SayProcessors(Results.RunSetup setup) => Figures.Count(setup.Processors, "CPU");
+    }
 
     public string GetLink(string root) => Report?.GetLink(root) ?? $"{root}history/runs/{Uri.EscapeDataString(Summary.Id)}";
 
@@ -39,5 +67,5 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
 /// <summary>Runs, the latest first, and why others are missing.</summary>
 internal sealed record FinishedRuns(List<FinishedRun> Runs, Problem? Problem);
 
-/// <summary>The figures of some runs, in the order of those runs, and why some have none.</summary>
-internal sealed record FiguresOfRuns(List<List<FinalFigures>> Figures, Problem? Problem);
+/// <summary>The figures of some runs, and why some have none.</summary>
+internal sealed record FiguresOfRuns(Dictionary<FinishedRun, List<FinalFigures>> Figures, Problem? Problem);

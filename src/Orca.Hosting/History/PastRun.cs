@@ -35,9 +35,6 @@ internal sealed class PastRun(string folder, FileInfo file) : HistoryEntry(folde
 
     public double? P99 => Head?.Totals.Response?.P99;
 
-    /// <summary>Gets the p99 without think time, or null if nobody thought or the report is from before 2.2.</summary>
-    public double? ActiveP99 => Head?.Totals.Active?.P99;
-
     protected override DateTimeOffset LastWritten => Head?.EndTime ?? default;
 
     public static async Task<PastRun> OpenAsync(string folder, FileInfo file, CancellationToken ct)
@@ -71,12 +68,13 @@ internal sealed class PastRun(string folder, FileInfo file) : HistoryEntry(folde
             return problems;
         }
 
-        if (head.Totals.Response?.P99 is < 0 or > int.MaxValue || head.Totals.Active?.P99 is < 0 or > int.MaxValue)
+        var summary = RunSummary.Of(head);
+        if (summary.ResponseP99 is < 0 or > int.MaxValue || summary.GetP99().Time is < 0 or > int.MaxValue)
         {
             return new Problem("The report's p99 isn't a possible time.");
         }
 
-        Summary = RunSummary.Of(head);
+        Summary = summary;
         Plan = $"{head.Name} {Summary.Fingerprint} {head.Target?.Authority}";
         return Head = head;
     }

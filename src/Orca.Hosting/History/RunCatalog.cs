@@ -12,7 +12,7 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ClocksAgreeWithin = TimeSpan.FromSeconds(10);
-    private static readonly ArchivedRuns Pending = new([], new("The dashboard is still waiting for the runs in Elasticsearch."));
+    private static readonly ArchivedRuns Pending = new([], new("Orca is still waiting for the runs in Elasticsearch."));
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -59,15 +59,31 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
         List<string> ids = [.. runs.Where(run => run.Report is null).Select(run => run.Summary.Id)];
         var read = ids.Count == 0 ? new Dictionary<string, List<FinalFigures>>() : await Archive!.ReadAsync(ids, ct);
         var stored = read.TryGet(out var found, out var problems) ? found : [];
-        List<List<FinalFigures>?> figures = [];
+        Dictionary<FinishedRun, List<FinalFigures>> figures = [];
+        var missing = 0;
         foreach (var run in runs)
         {
-            figures.Add(run.Report is { } report ? await report.ReadFiguresAsync(ct) : stored.GetValueOrDefault(run.Summary.Id));
+            var ofRun = run.Report is { } report ? await report.ReadFiguresAsync(ct) : stored.GetValueOrDefault(run.Summary.Id);
+            figures[run] = ofRun ?? [];
+            missing += ofRun is null ? 1 : 0;
         }
 
-        var missing = figures.Count(ofRun => ofRun is null);
-        var damage = missing == 0 ? null : new Problem($"The figures of {Figures.Count(missing, "run")} are damaged or were deleted.");
-        return new(figures.ConvertAll(ofRun => ofRun ?? []), problems.FirstOrDefault() ?? damage);
+        var damage = missing == 0 ? null : new Problem($"The metrics of {Figures.Count(missing, "run")} are damaged or were deleted.");
+        return new(figures, problems.FirstOrDefault() ?? damage);
+    }
+
+    public async Task<HistoryChanges> FindChangesAsync(TestHistory history, CancellationToken ct) =>
+        HistoryChanges.Find(history, await ReadAsync(history.Compared, ct));
+
+    // Versions before 2.7 didn't identify the requests. The earliest known ones continue such a history, and others begin a new one.
+    private static List<FinishedRun> SeparateRequests(List<FinishedRun> latestFirst)
+    {
+        var earliest = latestFirst.Where(run => run.Summary.Setup?.Requests is not null).GroupBy(run => (run.Summary.Name, run.Load))
+            .ToDictionary(same => same.Key, same => same.Last().Summary.Setup!.Requests);
+        return latestFirst.ConvertAll(run =>
+            run.Summary.Setup?.Requests is { } requests && requests != earliest[(run.Summary.Name, run.Load)]
+                ? run with { Load = $"{run.Load} {requests}" }
+                : run);
     }
 
     private async Task<FinishedRuns> AddFolderAsync(ArchivedRuns stored, CancellationToken ct)
@@ -79,7 +95,7 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
             .Select(run => new FinishedRun(run)).Concat(local)
             .Where(run => !run.Summary.Tags.ContainsKey(FeedPositions.Name))
             .OrderByDescending(run => run.Summary.Time).ThenByDescending(run => run.Summary.Id, StringComparer.Ordinal);
-        return new([.. all], stored.Problem);
+        return new(SeparateRequests([.. all]), stored.Problem);
 
         // A run ID can be used again.
         static (string Id, long Start) Identify(RunSummary run) => (run.Id, run.Time.ToUnixTimeSeconds());

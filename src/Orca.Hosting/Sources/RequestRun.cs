@@ -151,6 +151,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             .. pieces.Select((piece, i) => ($"{Redaction.PrivatePrefix}{i}-path-secret", piece)),
         ];
         parameters.Add((PlanFingerprint.RequestsParameter, PlanFingerprint.Hash(List.Requests.Select(request => request.Name))));
+        parameters.Add((PlanFingerprint.ContentsParameter, RequestsHash.Of(List.Requests)));
         parameters.ForEach(parameter => builder.Parameter(parameter.Key, parameter.Value));
         if (parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4)
         {

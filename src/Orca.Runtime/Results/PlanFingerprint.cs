@@ -8,13 +8,19 @@ namespace Orca.Results;
 /// <summary>Identifies the plan in a report of any version, by the settings that decide which load the target gets.</summary>
 internal static class PlanFingerprint
 {
-    /// <summary>The parameter with a hash of the requests of a URL or a .http file, which reports don't contain.</summary>
+    /// <summary>The parameter with a hash of the names of the requests of a URL or a .http file.</summary>
     public const string RequestsParameter = "orca.requests";
+
+    /// <summary>The parameter for <see cref="RunSetup.Requests"/>. It's private, so fingerprints stay those of earlier versions.</summary>
+    public const string ContentsParameter = Plans.Redaction.PrivatePrefix + "contents";
 
     // Version 1.0 wrote none of these.
     private static readonly Dictionary<string, string> HttpDefaults = new() { ["version"] = "1.1", ["compression"] = "True", ["timeout"] = "30s", ["connections"] = "shared" };
 
-    public static string Of(JsonElement plan) => Hash(ListSettings(plan).Select(setting => $"{setting.Key}={setting.Value}"));
+    public static string Of(JsonElement plan) => Hash(ListLines(plan));
+
+    /// <summary>Lists the settings that the fingerprint covers, each as <c>path=value</c>.</summary>
+    public static string[] ListLines(JsonElement plan) => [.. ListSettings(plan).Select(setting => $"{setting.Key}={setting.Value}")];
 
     public static string Hash(IEnumerable<string> lines) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))), 0, 8);
 

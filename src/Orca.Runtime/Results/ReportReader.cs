@@ -76,7 +76,7 @@ internal static class ReportReader
     {
         using var file = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
         return ReadStart(file, CutBeforeIntervals) is { } start && Read(start).TryGet(out var report, out _)
-            && !report.Scenarios.IsEmpty && report.Plan.Member("queues").ValueKind == JsonValueKind.Undefined
+            && !report.Scenarios.IsEmpty && (report.Queues is not null || report.Plan.Member("queues").ValueKind == JsonValueKind.Undefined)
             ? report
             : await ReadFileAsync(path, ct);
     }

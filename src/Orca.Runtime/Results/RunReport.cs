@@ -78,11 +78,17 @@ public sealed record RunReport
     /// <summary>Gets the packages that all drones loaded, the test package first.</summary>
     public ImmutableArray<ReportedPackage> Packages { get; init; } = [];
 
+    /// <summary>Gets what else the run used; <see langword="null"/> in a report from before 2.7.</summary>
+    public RunSetup? Setup { get; init; }
+
     /// <summary>Gets the plan's tags.</summary>
     public ImmutableSortedDictionary<string, string> Tags { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>Gets the results of the thresholds, in the order of the plan.</summary>
     public ImmutableArray<ThresholdResult> Thresholds { get; init; } = [];
+
+    /// <summary>Gets the figures of each declared queue; <see langword="null"/> if the plan has none.</summary>
+    public ImmutableArray<QueueStatistics>? Queues { get; init; }
 
     /// <summary>Gets the figures of all scenarios together, excluding the warm-up.</summary>
     public WorkStatistics Totals { get; init; } = new();
@@ -107,9 +113,6 @@ public sealed record RunReport
 
     /// <summary>Gets the figures of each location; <see langword="null"/> if no drone has one.</summary>
     public ImmutableArray<LocationReport>? Locations { get; init; }
-
-    /// <summary>Gets the figures of each declared queue; <see langword="null"/> if the plan has none.</summary>
-    public ImmutableArray<QueueStatistics>? Queues { get; init; }
 
     /// <summary>Gets the events, in order.</summary>
     public ImmutableArray<RunEvent> Events { get; init; } = [];

@@ -44,6 +44,7 @@ internal sealed class ExampleHelp : SynchronousCommandLineAction
         Read results:
           report     Show a run's report again
           compare    Say whether stored runs are slower than a baseline
+          history    Say what has changed from run to run, and at which commit
           dashboard  Watch, start, and steer runs in a browser
           elastic    Set up Elasticsearch and Kibana
 

@@ -22,6 +22,7 @@ internal static class OrcaCommand
             new ListCommand(),
             new LockCommand(),
             new ReportCommand(),
+            new HistoryCommand(),
             new DashboardCommand(),
             new DroneCommand(),
             new WatchCommand(),

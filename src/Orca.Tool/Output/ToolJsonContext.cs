@@ -9,6 +9,7 @@ namespace Orca.Tool.Output;
 [JsonSerializable(typeof(IReadOnlyList<WatcherDocument>))]
 [JsonSerializable(typeof(IReadOnlyList<RunDocument>))]
 [JsonSerializable(typeof(ChangeDocument))]
+[JsonSerializable(typeof(HistoryDocument))]
 [JsonSerializable(typeof(LockDocument))]
 [JsonSerializable(typeof(ValidDocument))]
 internal sealed partial class ToolJsonContext : JsonSerializerContext;

@@ -29,7 +29,7 @@ public sealed class HomePageTests(Chromium browser) : DashboardSetting, IClassFi
         await AssertAccessibleAsync(page, "history");
         await page.FillAsync("#filter", "<img");
         await Expect(page.Locator("#past .verdict")).ToHaveTextAsync(["invalid", "passed"]);
-        await Expect(page.Locator("#plans span")).ToHaveTextAsync($"checkout under load{WithMarkup}");
+        await Expect(page.Locator("#plans h3")).ToHaveTextAsync($"checkout under load{WithMarkup}");
         await page.Locator("#past input").First.PressAsync("Space");
         await Expect(page.Locator("img")).ToHaveCountAsync(0);
 

@@ -1,9 +1,11 @@
+using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using Orca.Results;
 using Orca.TestKit;
 using Orca.Tests.Dashboard;
 using Orca.Tests.Results;
 using Orca.Tests.Runs;
+using Orca.Tests.Tool;
 using static Microsoft.Playwright.Assertions;
 
 namespace Orca.Tests.Elasticsearch;
@@ -43,6 +45,35 @@ public sealed class HistoryOnRealServerTests(Chromium browser) : DashboardSettin
         await AssertAccessibleAsync(page, "stored");
         await page.ClickAsync("text=Show the test's history");
         await Expect(page.Locator("#runs th a").Last).ToHaveAttributeAsync("href", "/reports/night-1");
+        Assert.Empty(browser.Complaints);
+    }
+
+    [Fact]
+    public async Task Changes_RealRunsOfTwoLeaders_AreTheSameInTheFolderAndTheStore()
+    {
+        var store = await StoreServer.GetUrlAsync();
+        var reports = await ChangingShop.RunAsync(Path.Combine(Shop.Folder, "all"), _swarm, store, TestContext.Current.CancellationToken);
+        await StoreServer.SendAsync(HttpMethod.Post, $"orca-runs-{_swarm}/_refresh");
+        string[] check = ["history", ChangingShop.Package, "--check", "--json"];
+
+        var fromFolder = await OrcaProcess.RunAsync(Shop.Folder, [.. check, "--out", "all"]);
+        var fromStore = await OrcaProcess.RunAsync(Shop.Folder, [.. check, "--elastic", store, "--swarm", _swarm]);
+
+        Assert.Equal([(Verdict.Passed, 34), (Verdict.Invalid, 4)], reports.CountBy(run => run.Verdict).Select(one => (one.Key, one.Value)));
+        Assert.Equal(fromFolder.Output, fromStore.Output);
+        Assert.Equal((ExitCode.Failed, ExitCode.Failed), (fromFolder.ExitCode, fromStore.ExitCode));
+        var history = Assert.Single(JsonNode.Parse(fromStore.Output)!["histories"]!.AsArray())!;
+        Assert.Equal("1 lasting change in 30 valid runs of main.", $"{history["sentence"]}");
+        var sentence = $"{history["changes"]![0]!["sentence"]}";
+        Assert.Matches(@"^checkout/pay became slower on .*: p50 .*, after commit b100026, by b100027\.$", sentence);
+
+        var page = await OpenAsync("--elastic", store);
+        await Expect(page.Locator("#plans .change")).ToContainTextAsync(sentence.Split(": ")[1]);
+        await AssertAccessibleAsync(page, "changed-test");
+        await OpenHistoryAsync(page);
+        await AssertAccessibleAsync(page, "changes");
+        await page.ClickAsync("text=First run after");
+        await Expect(page.Locator("#stored")).ToContainTextAsync("b100027");
         Assert.Empty(browser.Complaints);
     }
 

@@ -131,7 +131,7 @@ public sealed class EveryOptionTests
     [
         "validate Acme.Probe", "validate ../requests.http", "list Acme.Probe", "lock ../plan.json", "new --from TARGET/",
         "new --from ../requests.http", "report ../failed/other.json",
-        "compare RELEASED/comparison/baseline RELEASED/comparison/new",
+        "compare RELEASED/comparison/baseline RELEASED/comparison/new", "history --out RELEASED/..",
         "drones --redis REDIS", "runs --redis REDIS", "load none pause --redis REDIS", "stop none --redis REDIS",
         "elastic setup --elastic TARGET", "elastic replay --elastic TARGET", "elastic files", "elastic dashboards",
         "drone --redis REDIS --allow * --name one", "watch --redis REDIS --process IDLE", "dashboard --listen http://LISTEN",

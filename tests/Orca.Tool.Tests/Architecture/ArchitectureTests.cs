@@ -52,7 +52,7 @@ public sealed partial class ArchitectureTests
             (["Diagnosing"], ["Text"]),
             (["Findings"], ["Text", "Counts", "Queues", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing"]),
             (["Reporting"], ["Text", "Queues", "Series", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing", "Findings"]),
-            (["Trends"], ["Counts"]),
+            (["Trends"], ["Text", "Counts"]),
             (["Profiles"], []),
             (["Views"], ["Text", "Counts", "Profiles"]),
             (["Files"], ["Text", "Counts", "Series", "Merging", "Profiles", "Views"]),

@@ -12,8 +12,14 @@ const dayAndTime = new Intl.DateTimeFormat('en-US', { month: 'short', day: 'nume
 const localTime = date =>
   date.getFullYear() === new Date().getFullYear() ? dayAndTime.format(date) : date.toLocaleDateString('en-US', { dateStyle: 'medium' });
 
+/** @type {(date: Date) => string} */
+const localDay = date =>
+  date.getFullYear() === new Date().getFullYear() ? date.toLocaleDateString('en-US', { month: 'short', day: 'numeric' }) : localTime(date);
+
 /** @type {(main: HTMLElement) => void} */
-const useLocalTimes = main => main.querySelectorAll('time').forEach(time => { time.textContent = localTime(new Date(time.dateTime)); });
+const useLocalTimes = main => main.querySelectorAll('time').forEach(time => {
+  time.textContent = ('day' in time.dataset ? localDay : localTime)(new Date(time.dateTime));
+});
 
 const showTicked = () => {
   const { size } = home.ticked;
@@ -59,7 +65,6 @@ const keepRefreshing = () => setTimeout(async () => {
 }, 1000);
 
 if (byId('history')) {
-  useLocalTimes(one('main'));
   on('input', '#filter', field => filterHistory('q', field.value));
   on('click', '#history button[name]', button => filterHistory(button.name, button.value));
   on('change', '#past input', box => {

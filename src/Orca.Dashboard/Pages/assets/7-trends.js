@@ -1,6 +1,16 @@
 // Draws the history of a test with the parts of the report's charts. The x axis has one place for each run.
 
-/** @typedef {{ time: string, commit?: string, branch?: string, state: string, isApart: boolean, link: string }} TrendRun */
+/**
+ * @typedef {object} TrendRun
+ * @property {string} time
+ * @property {string} [commit]
+ * @property {string} [branch]
+ * @property {string} state
+ * @property {boolean} isApart It can't be compared.
+ * @property {boolean} isAside It belongs to another branch than the line.
+ * @property {string} link
+ * @property {string} [differences]
+ */
 /**
  * @typedef {object} Trend
  * @property {string} label
@@ -9,6 +19,7 @@
  * @property {(number | null)[]} [limits]
  * @property {number[]} failed
  * @property {number[]} uncertain
+ * @property {{ place: number, isWorse: boolean }[]} changes
  */
 
 const TREND_HEIGHT = 170;
@@ -39,7 +50,7 @@ const runLink = run => element('a', { href: run.link }, localTime(new Date(run.t
 
 /** @type {(trend: Trend, runs: TrendRun[], place: number) => (Node | string)[]} */
 const trendReading = (trend, runs, place) => {
-  const run = runs[place], about = [run.commit && `commit ${run.commit}`, run.isApart && run.state].filter(Boolean);
+  const run = runs[place], about = [run.commit && `commit ${run.commit}`, run.isApart && run.state, run.differences].filter(Boolean);
   const value = element('b', {}, trendValue(trend, place));
   return [value, ...about.map(text => ` · ${text}`), ' · ', runLink(run), run.branch ? ` · ${run.branch}` : ''];
 };
@@ -64,8 +75,8 @@ const drawTrendPoints = (plot, trend, runs) => {
   trend.values.forEach((value, place) => {
     if (value == null) return;
     const x = plot.valToPos(place, 'x', true), y = plot.valToPos(Math.min(value, plot.scales.y.max), 'y', true), large = radius + dot;
-    const { isApart } = runs[place], hasFailed = trend.failed.includes(place);
-    ctx.fillStyle = color(hasFailed ? 'bad' : 'accent');
+    const { isApart, isAside } = runs[place], hasFailed = trend.failed.includes(place), usual = isAside ? 'dim' : 'accent';
+    ctx.fillStyle = color(hasFailed ? 'bad' : usual);
     ctx.beginPath();
     ctx.arc(x, y, isApart ? large + dot : radius, 0, 2 * Math.PI);
     if (isApart) ctx.stroke();
@@ -74,6 +85,26 @@ const drawTrendPoints = (plot, trend, runs) => {
     if (value > plot.scales.y.max) ctx.fillText('↑', x, y - large);
     else if (trend.uncertain.includes(place)) ctx.fillText('?', x, y - large);
   });
+  ctx.restore();
+};
+
+/** @type {(plot: any, trend: Trend, runs: TrendRun[]) => void} */
+const drawTrendMarks = (plot, trend, runs) => {
+  const { ctx, bbox } = plot, dot = devicePixelRatio * fine();
+  ctx.save();
+  Object.assign(ctx, { fillStyle: color('dim'), textAlign: 'center', textBaseline: 'bottom' });
+  runs.forEach((run, place) => run.differences && ctx.fillText('▲', plot.valToPos(place, 'x', true), bbox.top + bbox.height + 5 * dot));
+
+  // The latest change comes first, and keeps its label if two would overlap.
+  let free = Infinity;
+  for (const { place, isWorse } of trend.changes) {
+    const x = plot.valToPos(place - 0.5, 'x', true), label = isWorse ? 'worse' : 'better', half = ctx.measureText(label).width / 2;
+    ctx.fillStyle = color(isWorse ? 'bad' : 'good');
+    ctx.fillRect(x - dot / 2, bbox.top, dot, bbox.height);
+    if (x + half > free) continue;
+    ctx.fillText(label, x, bbox.top);
+    free = x - half;
+  }
   ctx.restore();
 };
 
@@ -90,7 +121,7 @@ const trendAxes = (trend, runs) => {
 /** @type {(trend: Trend, runs: TrendRun[]) => number[]} A run that is apart, and far above the others, mustn't flatten their line. */
 const trendRange = (trend, runs) => {
   const all = [...trend.values, ...trend.limits ?? [], 0].map(value => value ?? 0);
-  const highestJoined = Math.max(...all.filter((_, place) => !runs[place]?.isApart));
+  const highestJoined = Math.max(...all.filter((_, place) => !runs[place]?.isApart && !runs[place]?.isAside));
   return [Math.min(...all), Math.min(Math.max(...all), 2 * highestJoined || Infinity) * 1.08 || 1];
 };
 
@@ -104,10 +135,13 @@ const createTrendPlot = (it, trend, runs) => {
     reading.replaceChildren(place == null ? 'Last: ' : '', ...trendReading(trend, runs, place ?? runs.length - 1));
   };
   /** @type {(plot: any) => void} */
-  const drawPoints = plot => drawTrendPoints(plot, trend, runs);
+  const drawPoints = plot => {
+    drawTrendMarks(plot, trend, runs);
+    drawTrendPoints(plot, trend, runs);
+  };
 
   // uPlot breaks a line at null, and continues it past undefined.
-  const joined = trend.values.map((value, place) => runs[place].isApart ? undefined : value);
+  const joined = trend.values.map((value, place) => runs[place].isApart || runs[place].isAside ? undefined : value);
   const limits = trend.limits ?? runs.map(() => null);
   const Plot = /** @type {any} */ (uPlot);
   const limitStyle = { dash: [2, 3], paths: Plot.paths.stepped({ align: 1 }), points: { show: isolated(limits), size: 3 } };
@@ -169,7 +203,8 @@ const showTrends = async () => {
   const data = await block('trends');
   data.charts.forEach((trend, i) => addTrend(one(`#trend-${i}`), trend, data.runs));
   measure();
-  charts.filter(it => it.figure.getBoundingClientRect().top < innerHeight).forEach(it => it.draw());
+  charts.filter(it => it.figure.closest('details').open && it.figure.getBoundingClientRect().top < innerHeight).forEach(it => it.draw());
+  document.querySelectorAll('.trends:not([open])').forEach(folded => folded.addEventListener('toggle', drawSoon));
   new MutationObserver(() => {
     drawSoon();
     if (view.paper) drawNow();
@@ -178,7 +213,7 @@ const showTrends = async () => {
   document.documentElement.dataset.ready = 'yes';
 };
 
-if (byId('choices') || byId('stored')) useLocalTimes(one('main'));
+if (byId('choices') || byId('stored') || byId('plans')) useLocalTimes(one('main'));
 if (byId('choices')) {
   on('change', '#choices select', chooseRuns);
   on('click', '#choices button', chooseRuns);

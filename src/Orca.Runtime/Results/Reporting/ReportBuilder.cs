@@ -71,7 +71,7 @@ internal static class ReportBuilder
             },
             Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
         };
-        report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios) };
+        report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios), Setup = BuildSetup(plan, report) };
         var asRun = plan with { Scenarios = [.. run.Planned.Select(load => load.Scenario)] };
         return Patterns.Find(report, asRun, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
             ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
@@ -87,6 +87,14 @@ internal static class ReportBuilder
             ? null
             : sending.Sum(scenario => scenario.Measured.Endpoints.Sum(endpoint => endpoint.Rate) * (judged.GetSpan(scenario.Name) / whole));
     }
+
+    private static RunSetup BuildSetup(RunPlan plan, RunReport report) => new()
+    {
+        OrcaVersion = OrcaVersion.Package,
+        Drones = report.Places,
+        Processors = report.Drones.Where(drone => drone.Replaces is null).Sum(drone => drone.Processors),
+        Requests = plan.Parameters.GetValueOrDefault(PlanFingerprint.ContentsParameter)?.Text,
+    };
 
     private static JsonElement BuildPlan(RunPlan plan) => Parse(PlanFile.WriteRedacted(plan));
 

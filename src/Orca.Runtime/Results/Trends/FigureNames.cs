@@ -1,6 +1,4 @@
-using Orca.Results.Trends;
-
-namespace Orca.Dashboard.History;
+namespace Orca.Results.Trends;
 
 /// <summary>Derives labels and units from the names of <see cref="FinalFigures"/>, so that a new figure needs no code here.</summary>
 internal static class FigureNames

@@ -1,0 +1,76 @@
+using Microsoft.Extensions.Hosting;
+using Orca.Hosting.History;
+using Orca.Results.Trends;
+
+namespace Orca.Dashboard.History;
+
+/// <summary>Keeps the latest changes of all tests for the home page, which asks every second, and must not wait. Thread-safe.</summary>
+internal sealed class RecentChanges(RunCatalog catalog, TimeProvider clock) : IHostedService, IDisposable
+{
+    /// <summary>The runs for which a change stays on the home page. As many runs before those give the level that it left.</summary>
+    public const int ShownRuns = 30;
+
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private volatile Dictionary<string, Entry> _known = [];
+    private Task _updating = Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await _stopping.CancelAsync();
+        await _updating.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void Dispose() => _stopping.Cancel();
+
+    /// <summary>Lists each test with its variants. After <paramref name="wait"/>, they have the changes that were known before.</summary>
+    public async Task<List<TestNews>> ListAsync(FinishedRuns all, TimeSpan wait, CancellationToken ct)
+    {
+        var tests = all.Runs.GroupBy(run => run.Summary.Name).Select(TestVariant.List).ToList();
+        lock (_lock)
+        {
+            if (_updating.IsCompleted)
+            {
+                _updating = Task.Run(() => UpdateAsync(tests.SelectMany(variants => variants)), CancellationToken.None);
+            }
+        }
+
+        await _updating.WaitAsync(wait, clock, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return tests.ConvertAll(variants => new TestNews(
+            variants.ConvertAll(variant => new VariantNews(variant, _known.GetValueOrDefault(Identify(variant))?.Found))));
+    }
+
+    private static string Identify(TestVariant variant) => $"{variant.Latest.Summary.Name}\n{variant.Latest.Load}";
+
+    private async Task UpdateAsync(IEnumerable<TestVariant> variants)
+    {
+        Dictionary<string, Entry> updated = [];
+        foreach (var variant in variants.Where(variant => variant.Runs.Count >= ChangePoints.FewestRuns))
+        {
+            var history = new TestHistory(variant, most: 2 * ShownRuns);
+            var times = history.Compared.ConvertAll(run => run.Summary.Time);
+            var isFresh = _known.TryGetValue(Identify(variant), out var entry) && entry.Times.SequenceEqual(times)
+                && (entry.Found.Problem is null || clock.GetElapsedTime(entry.ReadAt) < RetryAfter);
+            updated[Identify(variant)] = isFresh
+                ? entry!
+                : new(times, await catalog.FindChangesAsync(history, _stopping.Token), clock.GetTimestamp());
+        }
+
+        _known = updated;
+    }
+
+    private sealed record Entry(List<DateTimeOffset> Times, HistoryChanges Found, long ReadAt);
+}
+
+/// <summary>The variants of a test, the latest first.</summary>
+internal sealed record TestNews(List<VariantNews> Variants);
+
+/// <summary>A variant and its changes, which are null while they are unknown.</summary>
+internal sealed record VariantNews(TestVariant Variant, HistoryChanges? Found)
+{
+    public List<HistoryChange> Changes { get; } = Found?.Changes.FindAll(change => change.Age <= RecentChanges.ShownRuns) ?? [];
+}

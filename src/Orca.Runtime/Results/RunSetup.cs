@@ -1,0 +1,17 @@
+namespace Orca.Results;
+
+/// <summary>What a run used besides its plan and its packages. The history names what differed when results change.</summary>
+public sealed record RunSetup
+{
+    /// <summary>Gets the version of Orca that wrote the report.</summary>
+    public string OrcaVersion { get; init; } = "";
+
+    /// <summary>Gets the number of drones, without those that replaced others.</summary>
+    public int Drones { get; init; }
+
+    /// <summary>Gets the sum of those drones' processors.</summary>
+    public int Processors { get; init; }
+
+    /// <summary>Gets a hash of the methods, addresses, and bodies of a URL or a .http file; <see langword="null"/> for code.</summary>
+    public string? Requests { get; init; }
+}

@@ -1,0 +1,91 @@
+using Orca.Hosting.History;
+using Orca.Results.Text;
+using Orca.Tool.Output;
+
+namespace Orca.Tool.Reports;
+
+/// <summary>Collects the changes of some tests for <c>orca history</c>, and decides its check.</summary>
+internal sealed class HistoryReview(RunCatalog catalog)
+{
+    private readonly List<VariantDocument> _histories = [];
+    private readonly List<Problem?> _problems = [];
+    private readonly List<string> _failures = [];
+    private readonly List<string> _doubts = [];
+
+    public static async Task<HistoryReview> ReadAsync(RunCatalog catalog, FinishedRuns runs, CancellationToken ct)
+    {
+        var review = new HistoryReview(catalog);
+        review._problems.Add(runs.Problem);
+        foreach (var test in runs.Runs.GroupBy(run => run.Summary.Name))
+        {
+            await review.AddAsync(test, ct).ConfigureAwait(false);
+        }
+
+        return review;
+    }
+
+    public static string Write(HistoryDocument document)
+    {
+        List<string> lines = [];
+        foreach (var history in document.Histories)
+        {
+            lines.AddRange($"{history.Test} ({history.Variant})", $" {history.Sentence}");
+            foreach (var change in history.Changes)
+            {
+                lines.Add($" {(change.IsWorse ? '✗' : '✓')} {change.Sentence}");
+                lines.AddRange(change.Details.Select(detail => $"   {detail}"));
+            }
+
+            lines.Add("");
+        }
+
+        lines.AddRange(document.Warnings.Select(warning => $"Warning: {warning}"));
+        return string.Join(Environment.NewLine, lines.Append(document.Check ?? "").Select(PlainText.OneLine)).TrimEnd();
+    }
+
+    public HistoryDocument ToDocument(bool isCheck)
+    {
+        List<string> warnings = [.. _problems.OfType<Problem>().Select(problem => problem.What).Distinct()];
+        var recent = $"within the last {HistoryChange.RecentRuns} runs";
+        var (exitCode, check) = (isCheck, _failures.Count, warnings.Count, _doubts.Count) switch
+        {
+            (false, _, _, _) => (ExitCode.Passed, (string?)null),
+            (_, > 0, _, _) => (ExitCode.Failed, $"FAILED: {Phrases.List(_failures.Distinct())} {recent}."),
+            (_, _, > 0, _) => (ExitCode.Invalid, "INCONCLUSIVE: Some runs are missing, so Orca could overlook a change."),
+            (_, _, _, > 0) => (ExitCode.Invalid, $"INCONCLUSIVE: {string.Join(' ', _doubts)}"),
+            _ => (ExitCode.Passed, $"PASSED: No lasting change for the worse began {recent}."),
+        };
+        return new(exitCode, check, warnings, _histories);
+    }
+
+    private async Task AddAsync(IGrouping<string, FinishedRun> test, CancellationToken ct)
+    {
+        var branch = TestHistory.FindMainBranch(test);
+        var runs = test.Where(run => run.Branch == branch).ToList();
+        var latest = runs[0];
+        if (latest.Flaw is { } flaw)
+        {
+            _doubts.Add($"The latest run of {test.Key}, {latest.Summary.Id}, can't be compared: {flaw}.");
+        }
+
+        // A job can run several variants in turn. The last runs of one that it no longer runs must not fail it forever.
+        var previous = runs.FindIndex(1, run => run.Load == latest.Load);
+        var current = runs.Take(Math.Max(1, previous)).Select(run => run.Load).ToHashSet();
+        foreach (var variant in TestVariant.List(test))
+        {
+            var found = await catalog.FindChangesAsync(new(variant, branch), ct).ConfigureAwait(false);
+            var changes = found.Changes.ConvertAll(LastingChangeDocument.From);
+            _histories.Add(new(test.Key, variant.Name, found.Branch, found.Runs, found.Sentence, changes));
+            _problems.Add(found.Problem);
+            if (current.Contains(variant.Latest.Load))
+            {
+                _failures.AddRange(found.Changes.Where(change => change.FailsCheck).Select(change => change.Headline));
+            }
+
+            if (variant.Latest.Load == latest.Load && !found.HasEnoughRuns)
+            {
+                _doubts.Add($"{test.Key} ({variant.Name}) has too few runs.");
+            }
+        }
+    }
+}

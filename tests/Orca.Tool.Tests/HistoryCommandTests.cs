@@ -1,0 +1,152 @@
+using System.Text.Json.Nodes;
+using Orca.Hosting.HttpFiles;
+using Orca.Hosting.Sources;
+using Orca.Results;
+using Orca.TestKit;
+using Orca.TestKit.Servers;
+using static Orca.TestKit.NightlyRuns;
+
+namespace Orca.Tests.Tool;
+
+public sealed class HistoryCommandTests : IDisposable
+{
+    private static readonly RunSetup Setup = new() { OrcaVersion = "2.7.0", Drones = 1, Processors = 2, Requests = "first" };
+
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(16, ExitCode.Invalid, "Too few runs to find a change: 7 valid runs of main, and Orca needs 8.")]
+    [InlineData(19, ExitCode.Passed, "No lasting change in 10 valid runs of main.")]
+    [InlineData(20, ExitCode.Failed, "FAILED: shop/step 03 became slower within the last 5 runs.")]
+    [InlineData(22, ExitCode.Failed, "ms, after commit c0de0017, by c0de0018.")]
+    [InlineData(23, ExitCode.Passed, "shop/step 03 became slower on Mar 18: p50 3")]
+    public async Task Check_NightByNight_FailsOnlyWhileTheChangeIsRecent(int last, int exitCode, string text)
+    {
+        Write(10, last);
+
+        await AssertAsync(exitCode, text, Name, "--check");
+        await AssertAsync(ExitCode.Passed, "nightly (https://shop.test)");
+    }
+
+    [Fact]
+    public async Task Json_ChangeWithOtherDronesAndVersions_HasOneChangeThatNamesThem()
+    {
+        Write(10, 17, run => run with { Setup = Setup, Packages = [new("a", "1.0.0", "")] });
+        Write(18, 22, run => run with { Setup = Setup with { OrcaVersion = "2.8.0", Drones = 2 }, Packages = [new("a", "2.0.0", "")] });
+
+        var change = Assert.Single((await ReadHistoriesAsync())[0]!["changes"]!.AsArray())!;
+
+        Assert.Equal((GetCommit(17), GetCommit(18)), ($"{change["lastBefore"]!["commit"]}", $"{change["firstAfter"]!["commit"]}"));
+        Assert.Equal([SlowStep, "GET /page-3", "shop"], change["metrics"]!.AsArray().Select(metric => $"{metric!["name"]}").Distinct());
+        Assert.Equal(
+            ["package 1.0.0 → 2.0.0", "1 drone with 2 CPUs → 2 drones with 2 CPUs", "Orca 2.7.0 → 2.8.0"],
+            change["differences"]!.AsArray().GetValues<string>());
+    }
+
+    [Fact]
+    public async Task Check_SlowRunsOfAnotherBranchOrInvalid_FindsNoChange()
+    {
+        Write(10, 17);
+        Write(18, 28, run => run with { Tags = run.Tags.SetItem("branch", "idea") });
+        await AssertAsync(ExitCode.Passed, "No lasting change in 8 valid runs of main.", "--check");
+        await AssertAsync(ExitCode.Passed, "No lasting change in 11 valid runs of idea.", "--check", "--branch", "idea");
+
+        Write(29, 32, run => run with { Verdict = Verdict.Invalid });
+        await AssertAsync(ExitCode.Invalid, "The latest run of nightly, night-32, can't be compared: invalid.", "--check");
+    }
+
+    [Fact]
+    public async Task Check_AnotherVariantRanLast_FailsOnlyWhileBothRun()
+    {
+        Write(10, 21);
+        Write(10, 21, Other);
+        await AssertAsync(ExitCode.Failed, "nightly (rate 20)", "--check");
+
+        Write(22, 22, Other);
+        await AssertAsync(ExitCode.Passed, "became slower", "--check");
+
+        static RunReport Other(RunReport run) =>
+            Make(1) with { RunId = $"{run.RunId}b", StartTime = run.EndTime, Plan = CreatePlan(rate: 20) };
+    }
+
+    [Theory]
+    [InlineData("nihgtly", "no runs of the test 'nihgtly'. Did you mean 'nightly'?")]
+    [InlineData("--branch release", "no runs of the branch 'release'. It has runs of 'main'.")]
+    [InlineData("--out other", "No finished runs found in the folder 'other'.")]
+    [InlineData("--elastic nowhere", "nowhere")]
+    public async Task Check_BadInput_SaysWhy(string arguments, string text)
+    {
+        Write(1, 1);
+
+        await AssertAsync(ExitCode.BadInput, text, ["--check", .. arguments.Split(' ')]);
+    }
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Check_StoreIsAway_NeverPasses()
+    {
+        string[] arguments = ["--check", "--elastic", $"http://127.0.0.1:{Ports.Free()}"];
+        await AssertAsync(ExitCode.BadInput, "can't reach Elasticsearch", arguments);
+
+        Write(1, 10);
+        await AssertAsync(ExitCode.Invalid, "can't reach Elasticsearch", arguments);
+    }
+
+    [Fact]
+    public async Task Histories_RequestsUnknownThenKnownThenChanged_ContinueAndThenSplit()
+    {
+        Write(8, 12);
+        Write(13, 17, run => run with { Setup = Setup });
+        Write(18, 21, run => run with { Setup = Setup with { Requests = "second" } });
+
+        Assert.Equal(
+            ["requests as of Mar 18, 02:00:00 UTC: 4 []", "requests as of Mar 8, 02:00:00 UTC: 10 []"],
+            (await ReadHistoriesAsync()).Select(history => $"{history!["variant"]}: {history["runs"]} {history["changes"]}"));
+    }
+
+    [Theory]
+    [InlineData("/items", "/export", false)]
+    [InlineData("take=10", "take=5000", false)]
+    [InlineData("POST", "PUT", false)]
+    [InlineData("small", "large", false)]
+    [InlineData("hunter", "rotated", true)]
+    [InlineData("5000", "6000", true)]
+    [InlineData("\n", "\r\n", true)]
+    public void Requests_FileIsEdited_KeepTheFingerprintAndChangeTheirHashOnlyWithTheWork(string from, string to, bool isSame)
+    {
+        const string Text = "### list\nPOST http://localhost:5000/items?take=10&token=hunter1\nAuthorization: Bearer hunter2\n\n"
+            + "{ \"size\": \"small\",\n\"password\": \"hunter3\" }";
+
+        var (before, after) = (Read(Text), Read(Text.Replace(from, to, StringComparison.Ordinal)));
+
+        Assert.Equal(before.Names, after.Names);
+        Assert.Equal(isSame, before.Contents == after.Contents);
+
+        (string? Names, string? Contents) Read(string text)
+        {
+            var run = Workshop.Good(RequestRun.ReadFile(new HttpFile(_folder.Write("a.http", text)), null, []));
+            var parameters = Workshop.Good(run.BuildPlan(new())).Parameters;
+            return (parameters[PlanFingerprint.RequestsParameter].Text, parameters[PlanFingerprint.ContentsParameter].Text);
+        }
+    }
+
+    private void Write(int first, int last, Func<RunReport, RunReport>? change = null)
+    {
+        foreach (var report in Enumerable.Range(first, last - first + 1).Select(night => Make(night)).Select(change ?? (run => run)))
+        {
+            _folder.Write($"orca-reports/{report.RunId}/report.json", RunReportJson.Write(report));
+        }
+    }
+
+    private async Task<JsonArray> ReadHistoriesAsync() =>
+        JsonNode.Parse((await OrcaHere.RunAsync(_folder.Path, "history", "--json")).Output)!["histories"]!.AsArray();
+
+    private async Task AssertAsync(int exitCode, string text, params string[] arguments)
+    {
+        var ended = await OrcaHere.RunAsync(_folder.Path, ["history", .. arguments]);
+        Assert.Contains(text, ended.Output + ended.Error, StringComparison.Ordinal);
+        Assert.Equal(exitCode, ended.ExitCode);
+    }
+}
