@@ -27,6 +27,22 @@ internal static class Picture
         await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", "dashboard.png") });
     }
 
+    /// <summary>Shows the history of a test with a step that became slower.</summary>
+    public static async Task HistoryAsync(Bench bench)
+    {
+        await ChangingShop.RunAsync(bench.Folder.At("orca-reports"), "default", store: null, default);
+        await using var check = bench.Start("history", "--check");
+        await check.ExitAsync();
+        Console.WriteLine(check.Output);
+        await using var orca = bench.Start("dashboard", "--listen", "http://127.0.0.1:0");
+        var page = await bench.Browser.NewPageAsync();
+        await page.SetViewportSizeAsync(1280, 900);
+        await page.GotoAsync(await orca.GetAddressAsync());
+        await page.ClickAsync("#plans .change");
+        await page.UntilAsync("document.documentElement.dataset.ready");
+        await page.ScreenshotAsync(new() { Path = Repository.PathOf("docs", "images", "history.png") });
+    }
+
     /// <summary>Runs the example of docs/guide/reports.md.</summary>
     public static async Task ReportAsync(Bench bench)
     {

@@ -10,6 +10,7 @@ var parts = new Dictionary<string, Func<Bench, Task>>
     ["tabs"] = Measurements.TabsAsync,
     ["hour"] = Measurements.HourAsync,
     ["dashboard.png"] = Picture.DashboardAsync,
+    ["history.png"] = Picture.HistoryAsync,
     ["report.png"] = Picture.ReportAsync,
     ["comparison.png"] = Picture.ComparisonAsync,
     ["capacity.png"] = Picture.CapacityAsync,

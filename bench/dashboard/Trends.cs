@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 using Orca.Elasticsearch;
 using Orca.Results;
 using Orca.TestKit;
+using Orca.Tests.Dashboard;
 
 namespace Orca.DashboardBench;
 
@@ -43,23 +44,41 @@ internal static class Trends
 
     private static async Task MeasureAsync(Bench bench, string source, params string[] options)
     {
-        List<double> first = [], oldest = [];
+        List<double[]> now = [], before = [];
         var page = await bench.Browser.NewPageAsync();
         for (var round = 0; round < Measurements.Rounds; round++)
         {
-            await page.GotoAsync("about:blank");
-            await using var orca = bench.Start(["dashboard", "--listen", "http://127.0.0.1:0", .. options]);
-            var address = (await orca.GetAddressAsync()).Replace("?", $"history?test={NightlyRuns.Name}&", StringComparison.Ordinal);
-            first.Add(await Bench.OpenAsync(page, address));
-            await Assertions.Expect(page.Locator("#paging")).ToContainTextAsync("Runs 4,751 to 5,000 of 5,000");
-
-            // By then, the dashboard checks its source for changes again.
-            await Task.Delay(TimeSpan.FromSeconds(2.5));
-            oldest.Add(await Bench.OpenAsync(page, $"{page.Url}&skip=4750"));
-            await Assertions.Expect(page.Locator("#runs th a").Last).ToHaveTextAsync("night-1");
+            now.Add(await OpenPagesAsync(bench, page, bench.Tool, options));
+            if (Environment.GetEnvironmentVariable("ORCA_BEFORE") is { Length: > 0 } other)
+            {
+                before.Add(await OpenPagesAsync(bench, page, other, options));
+            }
         }
 
-        Bench.Print($"A test with 5,000 runs in {source}, just after the start", first);
-        Bench.Print("Then its oldest runs", oldest);
+        string[] names = [$"A test with 5,000 runs in {source}, just after the start", "Then its oldest runs", "Then the home page"];
+        foreach (var (i, name) in names.Index())
+        {
+            Bench.Print(name, now.ConvertAll(times => times[i]));
+            if (now.Zip(before, (one, other) => one[i] / other[i]).Order().ToList() is [_, ..] ratios)
+            {
+                Console.WriteLine($"  {ratios[ratios.Count / 2]:0.00} times ORCA_BEFORE ({ratios[0]:0.00} to {ratios[^1]:0.00})");
+            }
+        }
+    }
+
+    private static async Task<double[]> OpenPagesAsync(Bench bench, IPage page, string tool, string[] options)
+    {
+        // After this time, the dashboard checks its source for new runs again.
+        var pause = TimeSpan.FromSeconds(2.5);
+        await page.GotoAsync("about:blank");
+        await using var orca = new RunningOrca(bench.Folder.Path, [tool, "dashboard", "--listen", "http://127.0.0.1:0", .. options]);
+        var home = await orca.GetAddressAsync();
+        var first = await Bench.OpenAsync(page, home.Replace("?", $"history?test={NightlyRuns.Name}&", StringComparison.Ordinal));
+        await Assertions.Expect(page.Locator("#paging")).ToContainTextAsync("Runs 4,751 to 5,000 of 5,000");
+        await Task.Delay(pause);
+        var oldest = await Bench.OpenAsync(page, $"{page.Url}&skip=4750");
+        await Assertions.Expect(page.Locator("#runs th a").Last).ToHaveTextAsync("night-1");
+        await Task.Delay(pause);
+        return [first, oldest, await Bench.OpenAsync(page, home.Split('?')[0])];
     }
 }
