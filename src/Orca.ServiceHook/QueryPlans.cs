@@ -20,13 +20,24 @@ internal sealed class QueryPlans(HookEvents events)
     // A second plan shows whether an index gives a LIMIT its order.
     private const string AvoidSorting = "SET LOCAL enable_indexscan = on; SET LOCAL enable_sort = off";
 
-    // A plan doesn't show whether an index is partial, or whether a condition is on the first of its columns.
-    private const string DescribeIndexes = """
-        SELECT coalesce(json_object_agg(relname, json_build_object('isPartial', indpred IS NOT NULL, 'firstColumns', (
-            SELECT json_agg(attname) FROM pg_index other JOIN pg_attribute ON attrelid = other.indrelid AND attnum = other.indkey[0]
-            WHERE other.indrelid = used.indrelid AND used.indnatts > 1 AND used.indexprs IS NULL AND amname = 'btree')))::text, '{}')
-        FROM pg_index used JOIN pg_class ON pg_class.oid = indexrelid JOIN pg_am ON pg_am.oid = relam WHERE strpos($1, relname) > 0
+    // A plan doesn't show an index's columns, or whether it is partial or unique. It casts a varchar to text.
+    private const string IndexesOfPostgreSql = """
+        SELECT coalesce(jsonb_agg(DISTINCT jsonb_build_array(i.relname, t.relname, pg_get_expr(indpred, indrelid), indisunique::int, (
+            SELECT jsonb_agg(pg_get_indexdef(indexrelid, attnum, false) || CASE atttypid WHEN 'varchar'::regtype THEN '::text' ELSE '' END
+                ORDER BY attnum)
+            FROM pg_attribute WHERE attrelid = indexrelid AND attnum <= indnkeyatts AND amname = 'btree')))::text, '[]')
+        FROM pg_index JOIN pg_class i ON i.oid = indexrelid JOIN pg_class t ON t.oid = indrelid JOIN pg_am ON pg_am.oid = i.relam
+        WHERE indisvalid AND strpos($1, '"Relation Name": "' || t.relname || '"') > 0
         """;
+
+    private const string IndexesOfSqlite = """
+        SELECT json_group_array(json_array(i.name, m.tbl_name, CASE WHEN i.partial THEN m.sql END, i."unique",
+            json((SELECT json_group_array(name) FROM pragma_index_info(i.name)))))
+        FROM sqlite_master m JOIN pragma_index_list(m.tbl_name) i ON i.name = m.name WHERE instr($text, 'INDEX ' || m.name) > 0
+        """;
+
+    private const string ViewsOfSqlite =
+        "SELECT json_group_array(sql) FROM sqlite_master WHERE type = 'view' AND instr(lower($text), lower(name)) > 0";
 
     private static readonly TimeSpan PoolTimeout = TimeSpan.FromSeconds(2);
 
@@ -62,7 +73,22 @@ internal sealed class QueryPlans(HookEvents events)
         }
 
         using var steps = explain.ExecuteReader();
-        return string.Join('\n', steps.Cast<DbDataRecord>().Select(step => $"{step["parent"]} {step["detail"]}"));
+        var plan = string.Join('\n', steps.Cast<DbDataRecord>().Select(step => $"{step["parent"]} {step["detail"]}"));
+        var indexes = ReadSchema(command.Connection, IndexesOfSqlite, "$text", plan);
+        var views = ReadSchema(command.Connection, ViewsOfSqlite, "$text", command.CommandText);
+        return $"[{indexes},{views}]\n{plan}";
+    }
+
+    private static object? ReadSchema(DbConnection connection, string sql, string parameterName, string text)
+    {
+        using var query = connection.CreateCommand();
+        query.CommandText = sql;
+        query.CommandTimeout = 5;
+        var parameter = query.CreateParameter();
+        parameter.ParameterName = parameterName;
+        parameter.Value = text;
+        query.Parameters.Add(parameter);
+        return query.ExecuteScalar();
     }
 
     // An error would end the service's transaction, and its pool may be full. So this takes a connection of its own.
@@ -92,11 +118,8 @@ internal sealed class QueryPlans(HookEvents events)
     {
         using var transaction = connection.BeginTransaction();
         var searching = ExplainWith(SearchIndexes);
-        using var indexes = connection.CreateCommand();
-        indexes.CommandText = DescribeIndexes;
-        indexes.Parameters.Add(indexes.CreateParameter());
-        indexes.Parameters[0].Value = searching;
-        return $"[{searching},{ExplainWith(AvoidSorting)},{indexes.ExecuteScalar()}]";
+        var unsorted = ExplainWith(AvoidSorting);
+        return $"[{searching},{unsorted},{ReadSchema(connection, IndexesOfPostgreSql, parameterName: "", searching)}]";
 
         string ExplainWith(string options)
         {
@@ -108,7 +131,10 @@ internal sealed class QueryPlans(HookEvents events)
             explain.Transaction = transaction;
             explain.CommandTimeout = 5;
             explain.CommandText = $"EXPLAIN (FORMAT JSON, COSTS OFF) {command.CommandText}";
-            return string.Concat($"{explain.ExecuteScalar()}".Split('\n', StringSplitOptions.TrimEntries));
+            var lines = $"{explain.ExecuteScalar()}".Split('\n', StringSplitOptions.TrimEntries);
+
+            // Flags that are off would take a fifth of the room.
+            return string.Concat(lines.Where(line => !line.EndsWith("\": false,", StringComparison.Ordinal)));
         }
     }
 

@@ -43,7 +43,9 @@ internal static class RowCounts
     /// <summary>Returns what PostgreSQL has said at the end of each statement.</summary>
     public static long? AfterClosing(DbCommand command) => HookProtocol.IsWrite(command.CommandText)
         ? null
-        : FindNpgsqlStatements(command)?.Cast<object>().Sum(statement => (long)(ulong)statement.Member("Rows")!);
+        : FindNpgsqlStatements(command)?.Cast<object>().Where(IsQuery).Sum(statement => (long)(ulong)statement.Member("Rows")!);
+
+    private static bool IsQuery(object statement) => !HookProtocol.IsWrite($"{statement.Member("StatementType")}");
 
     private static IEnumerable? FindNpgsqlStatements(DbCommand command) => command.Member("InternalBatchCommands") as IEnumerable;
 

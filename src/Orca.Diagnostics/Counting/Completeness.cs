@@ -79,8 +79,11 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
         && (UsesDatabase == false || !Gaps.Exists(gap => gap.Kind == WorkKind.Queries));
 
     // Only the scans of queries count.
-    private bool HasPlan(ItemKey command) =>
-        HookProtocol.IsWrite(command.Name) || evidence.FindStatement(command.Instance, command.Statement)?.Plan is not null;
+    private bool HasPlan(ItemKey command)
+    {
+        var statement = evidence.FindStatement(command.Instance, command.Statement);
+        return statement?.Plan is not null || HookProtocol.IsWrite(statement?.Text ?? command.Name);
+    }
 
     private IEnumerable<string> FindLosses()
     {

@@ -28,7 +28,7 @@ internal static partial class CountNotes
         var compared = judge.Compared.FindAll(endpoint => endpoint.Runs.Runs > 0);
         return
         [
-            .. compared.SelectMany(PlanChanges.ListOtherIndexes).Take(MostOfAKind),
+            .. compared.SelectMany(PlanChanges.ListRisks).Take(MostOfAKind),
             .. compared.Select(NoteCallsInSequence).OfType<string>().Take(MostOfAKind),
             .. judge.HasHook
                 ? ListBlocking(runs.Candidate[^1].Work!.Endpoints, [.. known.Select(CountText.WithoutLine)])

@@ -3,10 +3,10 @@ using Orca.Plans;
 
 namespace Orca.Results.Counts;
 
-/// <summary>Finds a table that an endpoint's queries have read by an index, and now scan.</summary>
+/// <summary>Finds a table that a query has read by an index, and now scans, and other changes of plans that can cost as much.</summary>
 /// <remarks>
-/// A scan alone is no finding, as most applications have some. A cheaper read of the same table must be gone, and the scans of all tables
-/// together must be more. So neither a new query nor another order of a join counts.
+/// A scan alone fails nothing, as most applications have some. A cheaper read of the same table must be gone, and that query must keep
+/// its scans. So neither a new query nor another order of a join fails. What only real data could decide is a warning.
 /// </remarks>
 internal static class PlanChanges
 {
@@ -19,7 +19,7 @@ internal static class PlanChanges
         }
 
         var row = new ComparedWork(WorkKind.Scans, endpoint.Name, before.Sum(plan => plan.Scans), after.Sum(plan => plan.Scans));
-        if (row.Candidate > row.Baseline && FindLoss(before, after) is { } loss)
+        if (FindLoss(before, after) is { } loss)
         {
             return row with
             {
@@ -34,61 +34,152 @@ internal static class PlanChanges
             : row with { Finding = Finding.SameWork, Text = $"{row.Name} hasn't replaced an index lookup with a table scan." };
     }
 
-    /// <summary>Names unchanged queries that now search another index. Only real data shows whether that one finds far more rows.</summary>
-    public static IEnumerable<string> ListOtherIndexes(ComparedEndpoint endpoint)
+    /// <summary>Names each query that fails nothing, but may read far more rows of a large table.</summary>
+    public static IEnumerable<string> ListRisks(ComparedEndpoint endpoint) =>
+        from change in QueryChange.Match(endpoint.Runs.Baseline[^1].Plans ?? [], endpoint.Runs.Candidate[^1].Plans ?? [])
+        where FindLoss(change) is null && (change.Before is not [] || endpoint.Runs.Baseline[^1].Scans is not null)
+        from text in change.After.Select(read => FindRisk(change, read)).Append(FindDroppedSearch(change)).OfType<string>().Take(1)
+        select $"{endpoint.Name} now {text}{CountWording.At(change.After[0].Query)}.";
+
+    // A join that is gone may have been the query's best filter.
+    private static string? FindDroppedSearch(QueryChange change) => (
+        from old in change.Before
+        let filter = old.Clauses.SkipWhile(word => word != "WHERE").TakeWhile(word => word != "ORDER")
+        where !change.After.Exists(old.HasTableOf)
+            && filter.Any(word => old.Read.Terms.Contains($"{word}=?", StringComparer.OrdinalIgnoreCase))
+        select $"runs a query without its search of {old.Read.Table} by ({old.Read.Condition})").FirstOrDefault();
+
+    private static string? FindRisk(QueryChange change, QueryRead now)
     {
-        var reads = endpoint.Runs.Select(run => ListReads(run.Plans ?? []).FindAll(read => read.Read.Access == TableAccess.Search));
-        var (before, after) = (reads.Baseline[^1], reads.Candidate[^1]);
-        return from old in before.Where(read => !after.Exists(read.IsLike))
-               from now in after.Where(read => !before.Exists(read.IsLike))
-               where old.Sql == now.Sql && old.Read.Table == now.Read.Table
-               select $"{endpoint.Name} now searches {now.Read.Table} by {NameIndex(now.Read)} instead of {NameIndex(old.Read)}.";
-    }
-
-    private static string NameIndex(TableRead read) => read.Index is { } index ? $"the index {index}" : "its primary key";
-
-    private static Loss? FindLoss(ImmutableArray<QueryPlan> before, ImmutableArray<QueryPlan> after) =>
-        FindLoss(before, after, TableAccess.FullScan) ?? FindLoss(before, after, TableAccess.OrderedScan);
-
-    private static Loss? FindLoss(ImmutableArray<QueryPlan> before, ImmutableArray<QueryPlan> after, TableAccess costlyFrom)
-    {
-        var (old, now) = (ListReads(before), ListReads(after));
-        if (now.Count(IsCostly) <= old.Count(IsCostly))
+        if (change.After.TrueForAll(read => read.Read.IsUnique))
         {
             return null;
         }
 
-        foreach (var table in now.GroupBy(read => read.Read.Table))
+        // A read is harmless if the query had one of that table that was no better. An added join can only lose by a scan.
+        var risks = change.Before.Where(now.HasTableOf).Select(old => FindRisk(old, now)).ToList();
+        if (risks is [])
         {
-            var earlier = old.FindAll(read => read.Read.Table == table.Key);
-            if (table.Count(IsCostly) > earlier.Count(IsCostly) && table.Count(IsCheap) < earlier.Count(IsCheap))
+            return now.Read.Access == TableAccess.FullScan ? $"scans {now.Read.Table}" : null;
+        }
+
+        return risks.Contains(null) ? null : risks[0];
+    }
+
+    private static string? FindRisk(QueryRead old, QueryRead now)
+    {
+        var (before, after, table) = (old.Read, now.Read, now.Read.Table);
+        if (after.Access > before.Access && Scans(now))
+        {
+            return $"scans {table}";
+        }
+
+        if (before.Terms.Any(term => !after.Keeps(term)) && (after.Access == TableAccess.Search || Scans(now)))
+        {
+            return after.Condition is null
+                ? $"reads {table} without an index for ({before.Condition})"
+                : $"searches {table} by ({after.Condition}) instead of ({before.Condition})";
+        }
+
+        return FindLaterStop(old, now) ?? FindOtherIndex(old, now);
+    }
+
+    private static string? FindLaterStop(QueryRead old, QueryRead now)
+    {
+        if (!StopsEarly(old) || now.Read.IsUnique)
+        {
+            return null;
+        }
+
+        if (!StopsEarly(now))
+        {
+            return $"reads all matching rows of {now.Read.Table} instead of only the first ones";
+        }
+
+        return HasFilter(now) && now.Clauses.Except(old.Clauses).Any()
+            ? $"has another filter or order for {now.Read.Table}, and can read many rows before it reaches its limit"
+            : null;
+    }
+
+    // A report of 2.6 has no conditions.
+    private static string? FindOtherIndex(QueryRead old, QueryRead now) =>
+        old.Sql == now.Sql && !old.IsLike(now)
+        && old.Read is { Access: TableAccess.Search, Condition: null } && now.Read.Access == TableAccess.Search
+            ? $"searches {now.Read.Table} by {NameIndex(now.Read)} instead of {NameIndex(old.Read)}"
+            : null;
+
+    private static Loss? FindLoss(ImmutableArray<QueryPlan> before, ImmutableArray<QueryPlan> after) =>
+        QueryChange.Match(before, after).Select(FindLoss).FirstOrDefault(loss => loss is not null);
+
+    private static Loss? FindLoss(QueryChange change) =>
+        FindLoss(change, read => read.Read.Access == TableAccess.FullScan)
+        ?? (change.After.Exists(IsFilteredPage) ? FindLoss(change, read => read.Read.Access != TableAccess.Search) : null);
+
+    private static Loss? FindLoss(QueryChange change, Func<QueryRead, bool> isCostly)
+    {
+        var (wide, stillWide) = (change.Before.FindAll(IsWide), change.After.FindAll(IsWide));
+        if (!wide.TrueForAll(scan => stillWide.Exists(scan.HasTableOf)))
+        {
+            return null;
+        }
+
+        foreach (var table in change.After.GroupBy(read => read.Read.Table))
+        {
+            var earlier = change.Before.FindAll(read => read.Read.Table == table.Key);
+            if (table.Count(isCostly) <= earlier.Count(isCostly) || table.Count(IsCheap) >= earlier.Count(IsCheap))
             {
-                var scan = table.Where(IsCostly).MinBy(read => earlier.Count(read.IsLike))!;
-                var lost = earlier.Where(IsCheap).MinBy(read => table.Count(read.IsLike))!;
+                continue;
+            }
+
+            var scan = table.Where(isCostly).MinBy(read => earlier.Count(read.IsLike))!;
+            var lost = earlier.Where(IsCheap).MinBy(read => table.Count(read.IsLike))!;
+            if (!MayBeHarmless(lost, scan))
+            {
                 return new(table.Key, NameIndex(lost.Read), scan.Query);
             }
         }
 
         return null;
 
-        // Without a filter, a scan up to a limit reads no more than a search.
-        bool IsCostly(QueryRead read) => read.Read.Access == TableAccess.FullScan
-            || (read.Read.Access >= costlyFrom && read.Sql.Contains(" WHERE ", StringComparison.OrdinalIgnoreCase));
+        bool IsCheap(QueryRead read) => !isCostly(read);
 
-        bool IsCheap(QueryRead read) => !IsCostly(read);
+        bool IsWide(QueryRead read) => isCostly(read) || SearchesOnlyNulls(read);
     }
 
-    private static List<QueryRead> ListReads(ImmutableArray<QueryPlan> plans) =>
-        [.. plans.DistinctBy(plan => plan.Query.Text ?? plan.Query.Name).SelectMany(plan => plan.Reads, QueryRead.Of)];
-
-    private sealed record QueryRead(WorkItem Query, TableRead Read)
+    private static bool MayBeHarmless(QueryRead lost, QueryRead scan)
     {
-        public string Sql => Query.Text ?? Query.Name;
+        // With fewer filters, the first rows are found sooner.
+        if (StopsEarly(scan) && (!HasFilter(scan) || scan.Clauses.ToHashSet().IsProperSubsetOf(lost.Clauses)))
+        {
+            return true;
+        }
 
-        public static QueryRead Of(QueryPlan plan, TableRead read) => new(plan.Query, read);
+        // With a filter, the old scan may have read the whole table too. An unchanged page that loses its order is clear enough.
+        if (lost.Read.Access == TableAccess.OrderedScan)
+        {
+            return HasFilter(lost) && !(lost.Sql == scan.Sql && IsFilteredPage(scan));
+        }
 
-        public bool IsLike(QueryRead other) => other.Read == Read && other.Query.Name == Query.Name;
+        // A column can be null in nearly all rows, or in nearly none.
+        return SearchesOnlyNulls(lost) || scan.Read.Terms.Any(term => lost.Read.Terms.Contains(term) && !lost.Read.HasOneValueFor(term));
     }
+
+    // PostgreSQL finds a min or a max by IS NOT NULL, which does spare rows.
+    private static bool SearchesOnlyNulls(QueryRead read) =>
+        read.Read.Condition?.Contains('?') == false && read.Read.Condition.Contains(" IS NULL", StringComparison.Ordinal);
+
+    // Without a filter, a scan up to a limit reads no more than a search.
+    private static bool Scans(QueryRead read) => read.Read.Access == TableAccess.FullScan || HasFilter(read);
+
+    private static bool HasFilter(QueryRead read) => read.Sql.Contains(" WHERE ", StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsFilteredPage(QueryRead read) => HasFilter(read) && read.Clauses.Contains("LIMIT");
+
+    // A plan doesn't show that EXISTS needs only one row.
+    private static bool StopsEarly(QueryRead read) => read.Read.StopsEarly || read.Read.Access == TableAccess.OrderedScan
+        || read.Sql.StartsWith("SELECT EXISTS", StringComparison.OrdinalIgnoreCase);
+
+    private static string NameIndex(TableRead read) => read.Index is { } index ? $"the index {index}" : "its primary key";
 
     private sealed record Loss(string Table, string Index, WorkItem Query);
 }

@@ -32,6 +32,12 @@ internal static class Hazards
     public static Task<int> BatchAsync(Museum museum) =>
         ReadAsync(museum, """SELECT max("Year") FROM "Pictures"; UPDATE "Pictures" SET "Year" = "Year" + 1""");
 
+    public static Task<int> ReadAfterSettingAsync(Museum museum)
+    {
+        var setting = museum.Database.IsNpgsql() ? "SET statement_timeout = 5000; " : "";
+        return ReadAsync(museum, $"""{setting}UPDATE "Pictures" SET "Year" = "Year"; SELECT "Id" FROM "Pictures" WHERE "Id" <= 40""");
+    }
+
     public static async Task<string> DumpAsync(Museum museum) => $"{AppContext.GetData("other hook")} "
         + string.Join(',', await museum.Pictures.OrderBy(picture => picture.Id).Select(picture => picture.Year).ToListAsync());
 

@@ -33,6 +33,7 @@ api.MapGet("/wait", Regressions.WaitAsync);
 api.MapGet("/transact", Hazards.TransactAsync);
 api.MapGet("/ticket", Hazards.TakeTicketAsync);
 api.MapGet("/batch", Hazards.BatchAsync);
+api.MapGet("/set", Hazards.ReadAfterSettingAsync);
 api.MapGet("/dump", Hazards.DumpAsync);
 api.MapGet("/distinct", Hazards.DistinctAsync);
 api.MapGet("/bypass", Hazards.BypassAsync);

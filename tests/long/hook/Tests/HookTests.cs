@@ -65,7 +65,7 @@ public sealed class HookTests(ITestOutputHelper output)
     [InlineData("sqlite")]
     public async Task Hazards_WithAndWithoutTheHook_HaveEqualResponsesAndData(string driver)
     {
-        var plain = new GalleryRun($"{driver}-plain", driver, "transact ticket batch search dump") { Iterations = 5, PoolSize = 1 };
+        var plain = new GalleryRun($"{driver}-plain", driver, "transact ticket batch set search dump") { Iterations = 5, PoolSize = 1 };
         string[] otherHook = ["--service-env", $"DOTNET_STARTUP_HOOKS={plain.Program}.dll"];
 
         await (plain with { Options = otherHook }).RunAsync();
@@ -75,6 +75,8 @@ public sealed class HookTests(ITestOutputHelper output)
         Assert.Equal(5, ReadResponses(hooked).Count(response => response.StartsWith("hooked 19", StringComparison.Ordinal)));
         Assert.NotNull(hooked.Endpoint("ticket")["plans"]);
         Assert.Null(hooked.Mean("batch", "scans"));
+        Assert.Null(hooked.Mean("set", "scans"));
+        Assert.Equal(40, hooked.Mean("set", "rows"));
         Assert.Equal(0, hooked.Mean("transact", "exceptions"));
 
         static string[] ReadResponses(GalleryRun run) => [.. run.Witness.Select(line => line[2]).Where(response => response is not [])];

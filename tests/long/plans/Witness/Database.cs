@@ -41,9 +41,10 @@ internal sealed class Database : IDisposable
         return this;
     }
 
+    // SQLite chooses among equally good indexes by their age, so all databases create them in one order.
     public Database UseIndexes(TableIndex[] indexes)
     {
-        var changes = _indexes.Except(indexes).Select(index => index.Drop).Concat(indexes.Except(_indexes).Select(index => index.Create));
+        var changes = _indexes.Select(index => index.Drop).Concat(Schema.Indexes.Intersect(indexes).Select(index => index.Create));
         _indexes = indexes;
         return Execute($"BEGIN; {string.Concat(changes)} COMMIT");
     }

@@ -26,7 +26,7 @@ internal sealed class Gate : EventListener
             return Answer.Fails;
         }
 
-        if (PlanChanges.ListOtherIndexes(endpoint).Any())
+        if (PlanChanges.ListRisks(endpoint).Any())
         {
             return Answer.Warns;
         }
