@@ -4,6 +4,7 @@ namespace Orca;
 internal static class GrpcStatus
 {
     public const string Prefix = "grpc:";
+    public const int ResourceExhausted = 8;
 
     private const int Unknown = 2;
 

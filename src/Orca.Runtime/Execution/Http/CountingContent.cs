@@ -46,7 +46,12 @@ internal sealed class CountingContent : HttpContent
 
     protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken ct)
     {
-        // A redirect can ask for the same body again.
+        // A redirect can ask for the same body again, and so can the end of a connection.
+        if (Bytes > 0)
+        {
+            Messages?.Resending();
+        }
+
         (_bytes, Start, IsSending) = (0, [], true);
         await Inner.CopyToAsync(new CountingStream(stream, this), context, ct);
         IsSending = false;

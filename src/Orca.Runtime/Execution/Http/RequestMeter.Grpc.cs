@@ -25,13 +25,28 @@ internal sealed partial class RequestMeter
     // The test may end a stream at any time, so only a deadline shows that a reply was due.
     private bool LacksReply => IsStream ? Body!.Bytes == 0 && IsAtDeadline : !(Messages?.HasReply ?? Body!.Bytes > 0);
 
+    private bool IsOvertaken => Messages is { IsOvertaken: true } && !IsAtDeadline;
+
+    private bool IsReplyTooLarge => Messages?.RefusedBytes > 0;
+
+    private string GrpcMessage => IsReplyTooLarge
+        ? $"The client rejected a message of {Messages!.RefusedBytes} bytes. Its limit is the channel's MaxReceiveMessageSize."
+        : Uri.UnescapeDataString(GrpcHeader("grpc-message") ?? "");
+
     // A stream without a message looks like a unary call. It is none if its user listens, or expects to end it.
-    private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && LacksReply
+    private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && LacksReply && !IsReplyTooLarge && !IsOvertaken
         && !user.Streams.HasListened && !IsCanceledAsExpected && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
 
     /// <summary>Records a call that its client ended before any headers, if the call was sent, and the test expects that end.</summary>
     private bool TryRecordExpectedEnd(Exception failure)
     {
+        if (_response is null && failure is OperationCanceledException && IsOvertaken)
+        {
+            // The winner has the call's time.
+            Record(Measure() with { Status = (int)HttpStatusCode.OK, GrpcStatus = GrpcCancelled }, "canceled by hedging");
+            return true;
+        }
+
         var wasSent = Messages is not null && _attempts > 0;
         if (!wasSent || _response is not null || failure is not OperationCanceledException || IsCutByRun || !IsBeforeTimeout)
         {
@@ -51,7 +66,8 @@ internal sealed partial class RequestMeter
 
     // gRPC-Web has its trailers inside the body. Any other call that ends without a status counts as Unknown.
     private int? ReadGrpcStatus(bool isComplete) =>
-        int.TryParse(GrpcHeader("grpc-status"), CultureInfo.InvariantCulture, out var code) ? GrpcStatus.Normalize(code)
+        IsReplyTooLarge ? GrpcStatus.ResourceExhausted
+        : int.TryParse(GrpcHeader("grpc-status"), CultureInfo.InvariantCulture, out var code) ? GrpcStatus.Normalize(code)
         : isComplete && _response!.StatusCode == HttpStatusCode.OK && !ContentType.Contains("-web", StringComparison.OrdinalIgnoreCase) ? GrpcStatus.Normalize(-1)
         : null;
 

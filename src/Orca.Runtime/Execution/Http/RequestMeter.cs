@@ -117,7 +117,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         Messages = null;
         if (_request!.Content is CountingContent content && !_isCarrier && HttpStream.IsGrpcCall(_request))
         {
-            content.Messages = Messages = HttpStream.OfCall(user, FindEndpoint(_request), _clock.Now, _expected);
+            content.Messages = Messages = HttpStream.OfCall(user, _request, FindEndpoint(_request), _clock.Now, _expected);
         }
     }
 
@@ -323,7 +323,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         var grpcName = grpc is { } code ? GrpcStatus.Prefix + GrpcStatus.NameOf(code) : null;
         var failure = isEndlessRedirect ? Failure(HttpMeasurement.TooManyRedirects, $"more than {HttpExchange.MaxRedirects} redirects")
             : HasErrorStatus ? Failure($"{status}", message: null)
-            : grpc is > 0 && !_expected.ContainsGrpc(grpc.Value) ? Failure(grpcName!, Uri.UnescapeDataString(GrpcHeader("grpc-message") ?? ""))
+            : grpc is > 0 && !_expected.ContainsGrpc(grpc.Value) ? Failure(grpcName!, GrpcMessage)
             : null;
         var measured = Measure() with
         {

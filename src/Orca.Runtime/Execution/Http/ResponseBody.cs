@@ -63,6 +63,9 @@ internal sealed class ResponseBody : HttpContent
         }
     }
 
+    /// <summary>Opens a body that <see cref="IsLeftOpen"/>. Its usual stream is the client's empty buffer.</summary>
+    public Task<Stream> OpenAsync(CancellationToken ct) => CreateContentReadStreamAsync(ct);
+
     /// <summary>Reads and drops the body, with a buffer that is small enough for many listeners.</summary>
     public async Task DrainAsync(CancellationToken ct)
     {
@@ -186,6 +189,7 @@ internal sealed class ResponseBody : HttpContent
         {
             int read;
             RequestMeter? waiting = null;
+            body.Messages?.Reading();
             try
             {
                 var reading = body.Meter?.MaxSilence(ct) is { } limit ? ReadWithinAsync(buffer, limit, ct) : Inner.ReadAsync(buffer, ct);

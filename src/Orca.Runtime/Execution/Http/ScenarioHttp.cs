@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using Orca.Execution.Connections;
 using Orca.Execution.Logins;
 using Orca.Execution.Scenarios;
+using Orca.Execution.Streams;
 using Orca.Execution.Users;
 using Orca.Measurement;
 using Orca.Plans;
@@ -15,6 +17,7 @@ internal sealed class ScenarioHttp : IDisposable
     private readonly ScenarioLoad _load;
     private readonly LoadEngineOptions _options;
     private readonly Func<HttpMessageHandler>? _createTransport;
+    private readonly ConcurrentDictionary<int, GrpcMethod> _grpcMethods = [];
     private readonly string? _certificatePassword;
     private string? _targetPath;
     private volatile bool _isInUse;
@@ -67,6 +70,8 @@ internal sealed class ScenarioHttp : IDisposable
 
     /// <summary>Gets the cookies of the test's transport, which each user begins with, or null.</summary>
     public CookieContainer? FirstCookies { get; private set; }
+
+    public GrpcMethod GrpcMethodOf(int endpoint) => _grpcMethods.GetOrAdd(endpoint, static (number, load) => new(load, number), _load);
 
     /// <summary>Creates the transport of a test that is written in code, and returns why the scenario can't send requests, or null.</summary>
     public Problem? SetUp()

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Orca.Execution.Logins;
 using Orca.Execution.Platform;
+using Orca.Execution.Streams;
 using Orca.Execution.Users;
 using Orca.Plans;
 
@@ -69,6 +70,9 @@ internal sealed partial class UserHttp : IDisposable
 
     /// <summary>Gets or sets whether the clients return server-sent events unread, where they would drop the body.</summary>
     public bool LeavesEventsOpen { get; set; }
+
+    /// <summary>Gets or sets the attempts of gRPC calls, once a channel of the user has repeated a call.</summary>
+    public HedgedCalls? Hedges { get; set; }
 
     /// <summary>Gets how the user logs in, or null if the plan has no login, or one with tokens.</summary>
     public UserLogin? Login { get; private set; }

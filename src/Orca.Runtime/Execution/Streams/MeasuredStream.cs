@@ -19,6 +19,9 @@ internal sealed class MeasuredStream(SimulatedUser user, int number, int level, 
     /// <summary>From which wait on a first message that never came counts. A shorter one says little.</summary>
     private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>From which length on the silence before an early end counts. A stream takes a moment to close.</summary>
+    private static readonly TimeSpan ShortestSilence = TimeSpan.FromMilliseconds(100);
+
     private ImmutableDictionary<int, MeasuredStream>? _parts;
     private long _last = Never;
     private long _longestGap;
@@ -48,6 +51,9 @@ internal sealed class MeasuredStream(SimulatedUser user, int number, int level, 
 
     /// <summary>Gets whether this only counts some messages of another stream, and so has no beginning and no end.</summary>
     private bool IsPart => began == Never;
+
+    /// <summary>Returns whether the silence before a stream's end is long enough to count, unless the run has ended it.</summary>
+    public static bool IsNotable(TimeSpan silence, bool hadMessage) => silence >= (hadMessage ? ShortestSilence : ShortestWait);
 
     public MeasuredStream Open()
     {
@@ -137,7 +143,8 @@ internal sealed class MeasuredStream(SimulatedUser user, int number, int level, 
 
     public override void Dispose()
     {
-        EndByClient();
+        // A connection can idle until it is closed. A sequence or a hub's call is awaited to its end.
+        EndByClient(wasWaiting: level == StreamMeasurement.Named);
         user.Streams.Remove(this);
     }
 
@@ -148,7 +155,7 @@ internal sealed class MeasuredStream(SimulatedUser user, int number, int level, 
         loss: $"the server closed {Name}{(status is null ? "" : $" with {status}")}");
 
     /// <summary>Notes that the test or Orca has ended the stream, with a close code or without.</summary>
-    public void EndByClient(int? code = null)
+    public void EndByClient(int? code = null, bool wasWaiting = false)
     {
         if (HasEnded)
         {
@@ -164,10 +171,19 @@ internal sealed class MeasuredStream(SimulatedUser user, int number, int level, 
         }
 
         var (now, isCut) = (Clock.Now, user.IsCut);
-        var isOver = isCut || (now >= user.DismissedAt && (!user.IsIterating || user.Streams.HasListened));
-        if (Finish(code is not null ? $"{Client} {code}" : isOver ? EndOfRun : Client, error: null, loss: null) && isOver)
+        var isOver = isCut || IsOver(now);
+        if (!Finish(code is not null ? $"{Client} {code}" : isOver ? EndOfRun : Client, error: null, loss: null))
+        {
+            return;
+        }
+
+        if (isOver)
         {
             RecordSilence(isCut ? now : user.Streams.WantedUntil);
+        }
+        else if (wasWaiting)
+        {
+            RecordEarlyEnd(now);
         }
     }
 
@@ -201,9 +217,25 @@ internal sealed class MeasuredStream(SimulatedUser user, int number, int level, 
             Load.Recorder.StreamEnded(Load.PartOfStreamAt(now), number, level, Clock.Nanoseconds(now - began), how, error);
         }
 
+        if (loss is not null && !IsLostByTest)
+        {
+            RecordEarlyEnd(now);
+        }
+
         user.Streams.Ended(this);
         return true;
     }
+
+    private void RecordEarlyEnd(long now)
+    {
+        var until = IsOver(now) ? Math.Min(now, user.Streams.WantedUntil) : now;
+        if (IsNotable(Clock.Duration(until - WaitsSince(until)), hadMessage: _last != Never))
+        {
+            RecordSilence(until);
+        }
+    }
+
+    private bool IsOver(long now) => now >= user.DismissedAt && (!user.IsIterating || user.Streams.HasListened);
 
     // The true gap is at least this long, which says something only if it is the stream's longest.
     private void RecordSilence(long until)

@@ -184,6 +184,10 @@ internal sealed class GrpcReader : MessageReader
 
     private int _read;
     private uint _left;
+    private uint _longest;
+
+    /// <summary>Gets the length that the last bytes have announced, if no earlier message was as long, or else 0.</summary>
+    public uint AnnouncedRecord { get; private set; }
 
     public override int Read(ReadOnlySpan<byte> bytes)
     {
@@ -191,9 +195,14 @@ internal sealed class GrpcReader : MessageReader
         while (!bytes.IsEmpty)
         {
             var length = 1;
+            AnnouncedRecord = 0;
             if (_read < HeaderLength)
             {
                 _left = _read++ == 0 ? 0 : (_left << 8) | bytes[0];
+                if (_read == HeaderLength && _left > _longest)
+                {
+                    AnnouncedRecord = _longest = _left;
+                }
             }
             else
             {
