@@ -86,8 +86,7 @@ internal sealed partial class RequestList
         var uses = request.GetParts().ToLookup(part => part.Shared);
         request = request.ChangeParts(
             parts => Join(parts).Select(part => uses[part.Shared].Count() > 1 ? part : part with { Shared = 0 }));
-        var isGraphQl = request.IsGraphQl || path.TrimEnd('/').EndsWith("/graphql", StringComparison.OrdinalIgnoreCase);
-        _requests.Add(request with { Name = names.First(free => !taken.Contains(free)), IsGraphQl = isGraphQl });
+        _requests.Add(request with { Name = names.First(free => !taken.Contains(free)), IsGraphQl = IsGraphQl(request, path) });
         if (request.Name.Length > 0)
         {
             Titles.Add(_requests[^1].Name);
@@ -105,6 +104,18 @@ internal sealed partial class RequestList
             _withoutLogin.ForEach(i => _requests[i] = _requests[i] with { Headers = [.. _requests[i].Headers, none] });
             _withoutLogin.Clear();
         }
+    }
+
+    private static bool IsGraphQl(RequestTemplate request, string path)
+    {
+        if (request.IsGraphQl || path.TrimEnd('/').EndsWith("/graphql", StringComparison.OrdinalIgnoreCase))
+        {
+            return true;
+        }
+
+        var body = Show(request.Body.Where(part => part.Kind != PartKind.File).Select(AsText));
+        var mentionsQuery = $"{Show(request.Url)} {body}".Contains("query", StringComparison.OrdinalIgnoreCase);
+        return GraphQlQuery().IsMatch(body) || (mentionsQuery && path.Contains("/graphql/", StringComparison.OrdinalIgnoreCase));
     }
 
     // Messages leave out the value, which may be a credential.
@@ -162,6 +173,12 @@ internal sealed partial class RequestList
         request = request with { Url = SeparatePath(request.Url) };
         var text = Show(request.Url);
         var start = Origin().Match(text);
+        if (Slice(request.Url, "server", 0, start.Length).FirstOrDefault(part => part.Kind == PartKind.Column) is { } column)
+        {
+            throw HttpVariables.Refuse(
+                column.Text, "is a column of a data file, which can't name the server. If you mean a variable, rename it or the column.");
+        }
+
         var (server, login) = (start.Groups["server"].Value, start.Groups["login"].Value);
         var scheme = start.Groups["scheme"].Success ? start.Groups["scheme"].Value : server.EndsWith(":443", StringComparison.Ordinal) ? "https" : "http";
         if (!Uri.TryCreate($"{scheme}://{server}", UriKind.Absolute, out var address) || address is not { Scheme: "http" or "https", AbsolutePath: "/" } || server.EndsWith(':')
@@ -189,6 +206,11 @@ internal sealed partial class RequestList
 
     [GeneratedRegex("^((?<scheme>[A-Za-z]+)://)?((?<login>[^/?#]*)@)?(?<server>[^/?#]*)")]
     private static partial Regex Origin();
+
+    [GeneratedRegex(
+        """ "query" \s* : \s* " (\s|\\[nrt])* ((query|mutation|subscription)\b [^"{]*)? \{ (\s|\\[nrt])* \w+ [\s\\({}] """,
+        RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex GraphQlQuery();
 
     // Editors compute these headers from a user and a password.
     [GeneratedRegex(@"^(?<scheme>Basic|Digest|AWS|COGNITO) +(?<user>[^\s:=]+)(:| +)", RegexOptions.IgnoreCase)]

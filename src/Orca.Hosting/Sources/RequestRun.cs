@@ -76,6 +76,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
                     Notices =
                     [
                         .. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold.")),
+                        .. ColumnEncoding.ListWarnings(run.List).Select(text => new PlanLayer("--data", "{}") { Warning = text }),
                         .. environments.Select(name => new PlanLayer($"the environment {name}", "{}") { IsEnvironment = true }),
                     ],
                     FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
@@ -250,10 +251,9 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             ['@', .. var file] => RequestFiles.ReadBody(file, RequestFiles.MaxSize),
             var text => new RequestPart(PartKind.Bytes) { Bytes = Encoding.UTF8.GetBytes(text) },
         };
+        var start = body is null ? "" : ReadStart(body);
         if (body is not null && RequestList.Find(headers, "Content-Type") is null)
         {
-            // The start of a file can end inside a character.
-            var start = UploadFile.Of(body) is { } large ? Encoding.UTF8.GetString(large.Start)[..^1] : RequestParts.AsText(body).Text;
             headers = [.. headers, new("Content-Type", [new(PartKind.Text, GuessType(start.TrimStart('\uFEFF').Trim()))])];
         }
 
@@ -262,15 +262,21 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         return new(new Uri(list.Target!).Host, list, IsUrl: true)
         {
             FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
-            Notices = Variable().IsMatch($"{url} {parsed.Get(Body)} {string.Join(' ', parsed.GetAll(Header))}")
+            Notices = Variable().IsMatch($"{url} {(IsBinary(start) ? "" : start)} {string.Join(' ', parsed.GetAll(Header))}")
                 ? [new("command line", "{}") { Warning = "A run of a URL sends {{…}} as it is. To fill in variables, use a .http file." }]
                 : [],
         };
     }
 
+    // The start of a large file can end inside a character.
+    private static string ReadStart(RequestPart body) =>
+        UploadFile.Of(body) is { } large ? Encoding.UTF8.GetString(large.Start)[..^1] : RequestParts.AsText(body).Text;
+
+    private static bool IsBinary(string body) => body.AsSpan().ContainsAny('\0', '\uFFFD');
+
     private static string GuessType(string body) => body switch
     {
-        _ when body.AsSpan().ContainsAny('\0', '\uFFFD') => "application/octet-stream",
+        _ when IsBinary(body) => "application/octet-stream",
         ['{' or '[', ..] => "application/json",
         ['<', ..] => "application/xml",
         _ => Form().IsMatch(body) ? "application/x-www-form-urlencoded" : "text/plain; charset=utf-8",

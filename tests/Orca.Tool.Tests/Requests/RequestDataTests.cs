@@ -31,6 +31,7 @@ public sealed class RequestDataTests : IDisposable
     [InlineData("rows.csv", "id,name\n1,a\n2,b,c", "rows.csv, line 3: The row has 3 fields")]
     [InlineData("rows.csv", "ada,S3cret\nbob,other", "'{{name}}' isn't defined. Name a column of rows.csv")]
     [InlineData("rows.json", """[{"name":1},{}]""", "Row 2 of rows.json has no 'name'")]
+    [InlineData("rows.csv", "name,Host\na,b", "'{{host}}' is a column of a data file")]
     [InlineData("rows.json", "[1]", "not a valid Row")]
     public void Read_WrongDataFile_SaysWhyOnce(string file, string text, string expected)
     {
@@ -57,6 +58,24 @@ public sealed class RequestDataTests : IDisposable
 
         Assert.Equal(ExitCode.BadInput, ended.ExitCode);
         Assert.Contains(expected, ended.Error);
+    }
+
+    [Theory]
+    [InlineData("GET https://api.test/{{n}}/posts?x=1", "C#", true)]
+    [InlineData("GET https://api.test/{{n}}/posts", "why?", true)]
+    [InlineData("GET https://api.test/{{%n}}/posts?x={{n}}", "C#", false)]
+    [InlineData("GET https://api.test/{{n}}", "posts?page=2", false)]
+    [InlineData("curl https://api.test -d 'n={{n}}'", "a&c", true)]
+    [InlineData("curl https://api.test -d 'n={{%n}}'", "a&c", false)]
+    [InlineData("curl https://api.test -d 'x=1&{{n}}'", "a=1&c=2", false)]
+    public void ListWarnings_ValueWithASeparator_WarnsOnlyIfItChangesTheRequest(string request, string value, bool warns)
+    {
+        _folder.Write("a.http", request);
+        _folder.Write("rows.csv", $"n\nplain\n{value}");
+
+        var read = new HttpFile(_folder.At("a.http")) { Data = [_folder.At("rows.csv")] }.Read(null, new Dictionary<string, string>());
+
+        Assert.Equal(warns, ColumnEncoding.ListWarnings(Workshop.Good(read)).Any());
     }
 
     [Fact]

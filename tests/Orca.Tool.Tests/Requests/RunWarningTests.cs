@@ -18,11 +18,16 @@ public sealed class RunWarningTests : IDisposable
     [InlineData("a.http", 200, ExitCode.Passed, "This run ignores orca.json")]
     [InlineData("a.http", 500, ExitCode.Failed, "This run ignores orca.json")]
     [InlineData("URL --body {{$guid}}", 200, ExitCode.Passed, "A run of a URL sends {{")]
+    [InlineData("URL --body @body.json", 200, ExitCode.Passed, "A run of a URL sends {{")]
+    [InlineData("tags.http --data tags.csv --target URL", 200, ExitCode.Passed, "write {{%tag}}")]
     [Trait("Duration", "Slow")]
     public async Task Run_IgnoredInput_IsInTheSentence(string source, int status, int exitCode, string warning)
     {
         await using var server = await ScriptedServer.StartAsync(context => Task.FromResult(context.Response.StatusCode = status));
         _folder.Write("a.http", $"GET {server.Urls.Single()}");
+        _folder.Write("body.json", """{ "id": "{{id}}" }""");
+        _folder.Write("tags.http", "GET /tags/{{tag}}/posts");
+        _folder.Write("tags.csv", "tag\nC#");
         _folder.Write("orca.json", """{ "thresholds": ["p90 < 100ms"] }""");
 
         var sentence = await RunAsync(exitCode, $"run {source.Replace("URL", server.Urls.Single())} --iterations 2");
@@ -33,6 +38,9 @@ public sealed class RunWarningTests : IDisposable
     [Theory]
     [InlineData("a.http", ExitCode.Passed, "^3 responses had GraphQL errors, as in 'Orders': database is down.$")]
     [InlineData("URL/graphql --body {}", ExitCode.Passed, "^3 responses had GraphQL errors")]
+    [InlineData("URL/graphql/admin?query=a", ExitCode.Passed, "^3 responses had GraphQL errors")]
+    [InlineData("""URL/other --body {"query":"{orders{id}}"}""", ExitCode.Passed, "^3 responses had GraphQL errors")]
+    [InlineData("""URL/other --body {"query":"mutation"}""", ExitCode.Passed, "^The threshold")]
     [InlineData("URL/other --body {}", ExitCode.Passed, "^The threshold")]
     [InlineData("a.http --fail-on-graphql-errors", ExitCode.Failed, "GraphQL: database is down")]
     [Trait("Duration", "Slow")]
@@ -44,6 +52,42 @@ public sealed class RunWarningTests : IDisposable
         var sentence = await RunAsync(exitCode, $"run {source.Replace("URL", server.Urls.Single())} --iterations 3");
 
         Assert.Matches(expected, sentence.GetProperty("text").GetString());
+    }
+
+    [Theory]
+    [InlineData("--body {}", ExitCode.Passed, "text/html instead of a GraphQL result")]
+    [InlineData("--body {} --fail-on-graphql-errors", ExitCode.Failed, "text/html instead of a GraphQL result")]
+    [InlineData("--fail-on-graphql-errors", ExitCode.Passed, "^The threshold")]
+    [Trait("Duration", "Slow")]
+    public async Task Run_GraphQlGetsAPage_IsAnErrorIfItSentAQuery(string options, int exitCode, string expected)
+    {
+        await using var server = await ScriptedServer.StartAsync(TypedResults.Content("<h1>Sign in</h1>", "text/html").ExecuteAsync);
+
+        var sentence = await RunAsync(exitCode, $"run {server.Urls.Single()}/graphql --iterations 3 {options}");
+
+        Assert.Matches(expected, sentence.GetProperty("text").GetString());
+    }
+
+    [Theory]
+    [InlineData("--users 1", ExitCode.Passed)]
+    [InlineData("--users 1 --fail-on-graphql-errors", ExitCode.Failed)]
+    [InlineData("--users 1 --fail-on-graphql-errors --set warmUp=1s", ExitCode.Failed)]
+    [Trait("Duration", "Slow")]
+    public async Task Run_OpenSubscriptionWithErrors_WarnsOrFails(string options, int exitCode)
+    {
+        await using var server = await ScriptedServer.StartAsync(async context =>
+        {
+            context.Response.ContentType = "text/event-stream";
+            while (!context.RequestAborted.IsCancellationRequested)
+            {
+                await context.Response.WriteAsync($"event: next\ndata: {Errors}\n\n");
+                await Task.Delay(200);
+            }
+        });
+
+        var sentence = await RunAsync(exitCode, $"run {server.Urls.Single()}/graphql --body {{}} --for 3s {options}");
+
+        Assert.Contains("database is down", sentence.GetProperty("text").GetString());
     }
 
     [Fact]
@@ -88,6 +132,8 @@ public sealed class RunWarningTests : IDisposable
     [InlineData("""{"data":{"errors":[{"message":"a field"}]}}""", null)]
     [InlineData("event: next\ndata: {\"errors\":[{\"message\":\"no\"}]}\n\n", "no")]
     [InlineData("---\r\n\r\n{\"data\":1}\r\n---\r\n\r\n{\"incremental\":[{\"errors\":[{\"message\":\"no\"}]}]}\r\n-----", "no")]
+    [InlineData("""{"incremental":[{"data":1}],"completed":[{"id":"0","errors":[{"message":"no"}]}]}""", "no")]
+    [InlineData("""{"payload":{"errors":[{"message":"no"}]}}""", "no")]
     [InlineData("""{"errors":[]}""", null)]
     [InlineData("""{"errors":null}""", null)]
     public void FindError_Response_ReadsOnlyItsOwnErrors(string body, string? expected) =>

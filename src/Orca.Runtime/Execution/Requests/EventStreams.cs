@@ -1,3 +1,4 @@
+using System.Net.ServerSentEvents;
 using Orca.Execution.Http;
 using Orca.Execution.Users;
 
@@ -15,11 +16,12 @@ internal sealed class EventStreams
     // The ticks of the longest stream that the server has ended within the timeout. A lost update does no harm.
     private long _longest = -1;
 
-    public async Task ReadAsync(SimulatedUser user, ResponseBody events, CancellationToken ct)
+    public async Task ReadAsync(SimulatedUser user, ResponseBody events, Action<string>? onData, CancellationToken ct)
     {
         var (listener, clock) = (user.Streams.Listener, user.Context.Clock);
         using var closing = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        var (began, waiting, reading) = (clock.GetTimestamp(), listener.WaitAsync(thinks: false, ct), events.DrainAsync(closing.Token));
+        var (began, waiting) = (clock.GetTimestamp(), listener.WaitAsync(thinks: false, ct));
+        var reading = onData is null ? events.DrainAsync(closing.Token) : ParseAsync(events, onData, closing.Token);
         await Task.WhenAny(waiting, reading);
         listener.End(failure: null);
         await waiting;
@@ -41,6 +43,14 @@ internal sealed class EventStreams
         listener.Record(reachedEnd: true);
         await closing.CancelAsync();
         await EndOf(reading);
+    }
+
+    private static async Task ParseAsync(ResponseBody events, Action<string> onData, CancellationToken ct)
+    {
+        await foreach (var item in SseParser.Create(await events.OpenAsync(ct)).EnumerateAsync(ct))
+        {
+            onData(item.Data);
+        }
     }
 
     // Reading the exception marks it as observed.

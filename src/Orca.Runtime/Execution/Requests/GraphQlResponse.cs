@@ -8,6 +8,16 @@ internal static partial class GraphQlResponse
 {
     public const string ErrorKind = "GraphQL";
 
+    // Where @defer and subscriptions nest further results.
+    private static readonly string[] Parts = ["incremental", "completed", "payload"];
+
+    /// <summary>Describes a response to a query that is no result at all, such as a sign-in page. Returns null for a result.</summary>
+    public static string? FindOtherContent(string body, string? type)
+    {
+        var isResult = body.AsSpan().TrimStart() is ['{' or '[', ..] || type is "text/event-stream" or "multipart/mixed";
+        return isResult || body is [] ? null : $"The response is {type ?? "text"} instead of a GraphQL result";
+    }
+
     /// <summary>Returns the first error's message in a response or in a batch of them, or null without an error.</summary>
     public static string? FindError(string body)
     {
@@ -29,10 +39,7 @@ internal static partial class GraphQlResponse
         try
         {
             using var json = JsonDocument.Parse(body, new() { MaxDepth = 1024 });
-            var root = json.RootElement;
-            return root.ValueKind == JsonValueKind.Array
-                ? root.EnumerateArray().Select(FindError).OfType<string>().FirstOrDefault()
-                : FindError(root);
+            return FindError(json.RootElement);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
@@ -40,18 +47,18 @@ internal static partial class GraphQlResponse
         }
     }
 
+    private static string? FindFirst(IEnumerable<JsonElement> results) => results.Select(FindError).OfType<string>().FirstOrDefault();
+
     private static string? FindError(JsonElement response)
     {
-        // The parts of a query with @defer.
-        if (response.ValueKind == JsonValueKind.Object && response.TryGetProperty("incremental", out var parts))
+        if (response.ValueKind != JsonValueKind.Object)
         {
-            return parts.EnumerateArray().Select(FindError).OfType<string>().FirstOrDefault();
+            return response.ValueKind == JsonValueKind.Array ? FindFirst(response.EnumerateArray()) : null;
         }
 
-        if (response.ValueKind != JsonValueKind.Object || !response.TryGetProperty("errors", out var errors)
-            || errors.ValueKind != JsonValueKind.Array || errors.GetArrayLength() == 0)
+        if (!response.TryGetProperty("errors", out var errors) || errors.ValueKind != JsonValueKind.Array || errors.GetArrayLength() == 0)
         {
-            return null;
+            return FindFirst(response.EnumerateObject().Where(member => Parts.Contains(member.Name)).Select(member => member.Value));
         }
 
         var first = errors[0];

@@ -142,7 +142,7 @@ internal class RequestsTest : ITestWithoutCode
         var body = "";
         if (response.Content is ResponseBody { IsLeftOpen: true } events)
         {
-            await prepared.Events.ReadAsync(user, events, ct);
+            await ReadEventsAsync(prepared, user, step, events, ct);
         }
         else if (request.NeedsBody)
         {
@@ -154,7 +154,7 @@ internal class RequestsTest : ITestWithoutCode
             throw LoginRefusal.Create(template.Name, response.StatusCode, body);
         }
 
-        CheckGraphQl(template, user, step, response, body);
+        ReportGraphQlError(template, user, step, FindGraphQlError(template, response, body));
         if (template.Handler is { } handler)
         {
             new HandlerRun(visit.User, step, request, response) { Values = visit.Values, BodyText = body, SentBody = sent }.Apply(handler);
@@ -168,9 +168,42 @@ internal class RequestsTest : ITestWithoutCode
         return KeepWanted(prepared, visit, step, response, body);
     }
 
-    private void CheckGraphQl(RequestTemplate request, SimulatedUser user, Step step, HttpResponseMessage response, string body)
+    private async Task ReadEventsAsync(Prepared prepared, SimulatedUser user, Step step, ResponseBody events, CancellationToken ct)
     {
-        if (!request.IsGraphQl || !response.IsSuccessStatusCode || GraphQlResponse.FindError(body) is not { } message)
+        string? error = null;
+        await prepared.Events.ReadAsync(user, events, prepared.Template.IsGraphQl ? Check : null, ct);
+        ReportGraphQlError(prepared.Template, user, step, error);
+
+        void Check(string data)
+        {
+            error ??= IsMeasuring(user) ? GraphQlResponse.FindError(data) : null;
+
+            // The failure of an iteration that began in the warm-up wouldn't count, so the user subscribes again.
+            if (error is not null && _document.FailsOnGraphQlErrors && user.Part != Measurement.MeasuredPart.Measured)
+            {
+                user.Streams.EndListening();
+            }
+        }
+    }
+
+    private static bool IsMeasuring(SimulatedUser user) => user.PartAt(user.Load.Run.Clock.Now) == Measurement.MeasuredPart.Measured;
+
+    private static string? FindGraphQlError(RequestTemplate request, HttpResponseMessage response, string body)
+    {
+        if (!request.IsGraphQl || !response.IsSuccessStatusCode)
+        {
+            return null;
+        }
+
+        // Without a query, the same address often serves an editor or the schema.
+        var hasQuery = request.Body is not [] || request.Url.Any(part => part.Text.Contains("query=", StringComparison.Ordinal));
+        return GraphQlResponse.FindError(body)
+            ?? (hasQuery ? GraphQlResponse.FindOtherContent(body, response.Content.Headers.ContentType?.MediaType) : null);
+    }
+
+    private void ReportGraphQlError(RequestTemplate request, SimulatedUser user, Step step, string? message)
+    {
+        if (message is null)
         {
             return;
         }
@@ -179,7 +212,7 @@ internal class RequestsTest : ITestWithoutCode
         {
             step.Fail(GraphQlResponse.ErrorKind, message);
         }
-        else if (user.PartAt(user.Load.Run.Clock.Now) == Measurement.MeasuredPart.Measured)
+        else if (IsMeasuring(user))
         {
             using var secrets = user.OwnHttp.Recent.Hide();
             user.Load.Recorder.Rare.GraphQlError(request.Name, message);

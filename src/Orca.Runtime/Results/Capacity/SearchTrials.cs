@@ -1,4 +1,5 @@
 using Orca.Plans;
+using Orca.Results.Findings;
 using Orca.Results.Text;
 
 namespace Orca.Results.Capacity;
@@ -7,7 +8,7 @@ namespace Orca.Results.Capacity;
 internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch search)
 {
     private readonly SeriesRows _rows = new();
-    private VerdictReason? _ambiguous;
+    private string?[] _warnings = [];
 
     public TrialRules Rules { get; private set; } = rules;
 
@@ -32,20 +33,20 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
 
         if (judged.Verdict == Verdict.Passed)
         {
-            _ambiguous = report.Remarks.FirstOrDefault(remark => remark.Code == "threshold-ambiguous");
+            var remarks = report.Remarks.Where(one => one.Code is "threshold-ambiguous" or GraphQlErrors.Name or PartRules.InputIgnored);
+            _warnings = [.. remarks.DistinctBy(remark => remark.Code).Select(remark => Phrases.Join(remark.Text, remark.Advice))];
         }
 
         Search = Search.After(judged);
         return judged;
     }
 
-    /// <summary>Answers the search, and warns if its last passed trial may have kept a condition only as it is written.</summary>
+    /// <summary>Answers the search, with the warnings that can make its last passed trial meaningless.</summary>
     public CapacityReport Conclude()
     {
         var found = Search.Conclude();
-        var ambiguous = Phrases.Join(_ambiguous?.Text, _ambiguous?.Advice);
-        var sentence = Phrases.Join(found.Sentence, ambiguous)!;
-        var warnings = found.Trials.Select(trial => trial.Saturation).Append(ambiguous).OfType<string>().Distinct();
+        var sentence = Phrases.Join([found.Sentence, .. _warnings])!;
+        var warnings = found.Trials.Select(trial => trial.Saturation).Concat(_warnings).OfType<string>().Distinct();
         return found with
         {
             Sentence = sentence,

@@ -79,6 +79,20 @@ public sealed class TrialRulesTests
     }
 
     [Theory]
+    [InlineData("graphql-errors")]
+    [InlineData("input-ignored")]
+    public void Conclude_PassedTrialThatMayMeanNothing_RepeatsItsWarning(string code)
+    {
+        var trials = new SearchTrials(Plan, Workshop.Good(TrialRules.Create(Plan, "a", null)), new(10, 20, TimeSpan.FromSeconds(5)));
+        while (trials.Search.Next is { } trial)
+        {
+            trials.Add(trial, Report(0) with { Remarks = [new() { Verdict = Verdict.Passed, Code = code, Text = "All had errors." }] });
+        }
+
+        Assert.EndsWith("All had errors.", trials.Conclude().Sentence);
+    }
+
+    [Theory]
     [InlineData(0, "the lowest rate of this search: Slow. Saturated. To begin at a lower rate, use --from.")]
     [InlineData(10, ": Slow. Saturated.")]
     public void Conclude_FailureOnASaturatedMachine_SaysSo(int limit, string end)
