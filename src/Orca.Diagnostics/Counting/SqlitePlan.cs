@@ -91,7 +91,7 @@ internal sealed partial class SqlitePlan(string[] lines, string sql, string view
 
         // The query names a view, and the plan names the tables inside it.
         var source = FindSource(step) ?? _sources.Find(view => !_steps.Exists(other => other.Name == view.Alias));
-        return FindLimit(sql.AsSpan(source?.Position ?? 0));
+        return source is null ? Stop.Never : FindLimit(sql.AsSpan(source.Position));
     }
 
     // Only the clauses of a table's own SELECT count, and not those of a query inside or around it.

@@ -25,14 +25,15 @@ public sealed class QueryPlanTests
     [InlineData("0 MATERIALIZE s\n0 SCAN s\n0 SCAN t LEFT-JOIN", "Tags", TableAccess.FullScan, null)]
     [InlineData("2 SCAN o USING INDEX IX_C\n0 USE TEMP B-TREE FOR ORDER BY", "Order Lines", TableAccess.OrderedScan, "IX_C")]
     [InlineData("2 SCAN o\n2 USE TEMP B-TREE FOR ORDER BY", "Order Lines", TableAccess.FullScan, null)]
-    [InlineData("0 SCAN InsideAView", "InsideAView", TableAccess.FullScan, null)]
-    [InlineData("0 MATERIALIZE Tags\n3 SCAN InsideAView\n0 SCAN t", "InsideAView", TableAccess.FullScan, null)]
     public void Read_PlanOfSqlite_NamesTablesAndNoAliasOrSubquery(string plan, string table, TableAccess access, string? index) =>
         Assert.Equal((table, access, index), Only(SqlitePlan.Read($"[[], []]\n{plan}", Sql)));
 
     [Theory]
     [InlineData("SELECT a FROM t WHERE a IS NOT NULL AND lower(a) = ?", "SEARCH t USING INDEX IX (a>?)", TableAccess.FullScan)]
     [InlineData("SELECT a FROM t WHERE a IS NOT NULL AND a > ?", "SEARCH t USING INDEX IX (a>?)", TableAccess.Search)]
+    [InlineData("SELECT a FROM TheView AS v", "SCAN t", TableAccess.FullScan)]
+    [InlineData("SELECT a FROM TheView AS v ORDER BY a LIMIT ?", "SCAN t USING INDEX IX", TableAccess.OrderedScan)]
+    [InlineData("SELECT a FROM TheView AS v ORDER BY a LIMIT ?", "MATERIALIZE TheView\n3 SCAN t\n0 SCAN v", TableAccess.FullScan)]
     [InlineData("SELECT max(a) FROM t", "SEARCH t USING COVERING INDEX IX", TableAccess.Search)]
     [InlineData("SELECT max(b) FROM t", "SEARCH t USING COVERING INDEX IX", TableAccess.FullScan)]
     [InlineData("SELECT a FROM t WHERE open", "SCAN t USING INDEX Partial", TableAccess.Search)]

@@ -161,7 +161,8 @@ internal static class PlanChanges
         }
 
         // A column can be null in nearly all rows, or in nearly none.
-        return SearchesOnlyNulls(lost) || scan.Read.Terms.Any(term => lost.Read.Terms.Contains(term) && !lost.Read.HasOneValueFor(term));
+        var keptNullChecks = scan.Read.Terms.Intersect(lost.Read.Terms).Where(TableRead.IsNullCheck);
+        return SearchesOnlyNulls(lost) || !keptNullChecks.All(lost.Read.HasOneValueFor);
     }
 
     // PostgreSQL finds a min or a max by IS NOT NULL, which does spare rows.
@@ -173,7 +174,9 @@ internal static class PlanChanges
 
     private static bool HasFilter(QueryRead read) => read.Sql.Contains(" WHERE ", StringComparison.OrdinalIgnoreCase);
 
-    private static bool IsFilteredPage(QueryRead read) => HasFilter(read) && read.Clauses.Contains("LIMIT");
+    private static bool IsFilteredPage(QueryRead read) => HasFilter(read)
+        && !read.Sql.StartsWith("SELECT min(", StringComparison.OrdinalIgnoreCase)
+        && !read.Sql.StartsWith("SELECT max(", StringComparison.OrdinalIgnoreCase);
 
     // A plan doesn't show that EXISTS needs only one row.
     private static bool StopsEarly(QueryRead read) => read.Read.StopsEarly || read.Read.Access == TableAccess.OrderedScan
