@@ -7,17 +7,18 @@ using Orca.Results;
 namespace Orca.Diagnostics.Counting;
 
 /// <summary>Reads the output of PostgreSQL's <c>EXPLAIN (FORMAT JSON)</c>. Its conditions contain values, so only names are kept.</summary>
-internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsorted, List<IndexFacts> indexes)
+internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsorted, List<IndexFacts> indexes, string sql)
 {
     /// <summary>Returns how each table can be read at best, or null if Orca doesn't understand the plan.</summary>
     /// <param name="json">An array: a plan that searches all indexes that it can, one that avoids sorting, and facts on indexes.</param>
-    public static TableRead[]? Read(string json)
+    /// <param name="sql">The masked query.</param>
+    public static TableRead[]? Read(string json, string sql = "")
     {
         try
         {
             var answer = JsonNode.Parse(json);
             return answer?[0]?[0]?["Plan"] is { } first && answer[1]?[0]?["Plan"] is { } second
-                ? new PostgreSqlPlan(first, second, IndexFacts.ReadAll(answer[2], PostgreSqlTerm.NameColumn)).Read()
+                ? new PostgreSqlPlan(first, second, IndexFacts.ReadAll(answer[2], PostgreSqlTerm.NameColumn), sql).Read()
                 : null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
@@ -36,7 +37,7 @@ internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsort
         {
             Condition = TableRead.JoinTerms(search.Terms.Select(term => TargetText.Clean(term))),
             IsUnique = search.IsUnique,
-            StopsEarly = limited is not [],
+            StopsEarly = limited is not [] || CanStopAtExtreme(scan, search),
         };
 
         // PostgreSQL finds a min or a max as the first entry of an index that isn't null.
@@ -50,6 +51,12 @@ internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsort
             ? read with { Access = TableAccess.OrderedScan, Index = Text(inOrder, "Index Name") }
             : read;
     }
+
+    // For a small table, the planner would rather aggregate all that a search finds.
+    private bool CanStopAtExtreme(JsonNode scan, Search search) => search.SparesRows && indexes
+        .Where(index => index.Table == Text(scan, "Relation Name") && index.Filter is null)
+        .SelectMany(index => index.Columns.SkipWhile(column => search.Terms.Contains(column + PostgreSqlTerm.Equal)).Take(1))
+        .Any(column => Regex.IsMatch(sql, $"""^(?i:SELECT (min|max))\([^()]*\b{Regex.Escape(column)}"?\) """));
 
     private Search FindSearch(JsonNode node, JsonNode scan)
     {

@@ -38,7 +38,7 @@ internal sealed class HookReader(Feed feed)
             case HookProtocol.PlanEvent:
                 var database = QueryListeners.DatabaseOf(Text(0));
                 var statement = TargetText.Statement(Text(1), database);
-                var plan = database == "sqlite" ? SqlitePlan.Read(Text(2), statement) : PostgreSqlPlan.Read(Text(2));
+                var plan = database == "sqlite" ? SqlitePlan.Read(Text(2), statement) : PostgreSqlPlan.Read(Text(2), statement);
                 feed.Statements.Add(database, statement, plan);
                 break;
             case HookProtocol.FailureEvent:

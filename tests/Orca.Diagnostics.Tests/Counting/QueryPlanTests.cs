@@ -96,6 +96,16 @@ public sealed class QueryPlanTests
         Assert.Equal(("t", "a IS NULL AND b=?"), (read.Table, read.Condition));
     }
 
+    [Theory]
+    [InlineData("name", true)]
+    [InlineData("other", false)]
+    public void Read_MaxOfASearch_StopsEarlyIfAnIndexHasThatOrder(string firstColumn, bool stops)
+    {
+        var plan = Twice(Searched, $"""[["ByDay", "Orders", null, 0, ["{firstColumn}", "day"]]]""");
+
+        Assert.Equal(stops, PostgreSqlPlan.Read(plan, "SELECT max(o.day) FROM Orders AS o WHERE name = ?")!.Single().StopsEarly);
+    }
+
     [Fact]
     public void Fuzz_DamagedPlans_GiveOnlyNamesOnOneLine() => Fuzz.Run(300, random =>
     {

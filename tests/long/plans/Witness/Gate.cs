@@ -59,7 +59,7 @@ internal sealed class Gate : EventListener
         }
 
         var statement = TargetText.Statement(sql, command is SqliteCommand ? "sqlite" : "postgresql");
-        var reads = command is SqliteCommand ? SqlitePlan.Read(_plan, statement) : PostgreSqlPlan.Read(_plan);
+        var reads = command is SqliteCommand ? SqlitePlan.Read(_plan, statement) : PostgreSqlPlan.Read(_plan, statement);
         return reads is null ? null : new(new(TargetText.Shorten(statement), 1) { Text = statement }, [.. reads]);
     }
 }
