@@ -47,6 +47,22 @@ public sealed class PollingConsumerTests
         Assert.Equal((Verdict.Failed, 1, 20), (report.Verdict, report.Totals.Failed, report.Queues!.Value[0].Delivered));
     }
 
+    [Fact]
+    public async Task Poll_IterationsAreLeftAfterTheLastMessage_IsNotCalledAgain()
+    {
+        var polls = 0;
+
+        var report = await RunAsync(PollAsync, iterations: 20);
+
+        Assert.Equal((40, 20 + 2), (report.Scenarios[1].Measured.Ok, polls));
+
+        async Task PollAsync(VirtualUser user, CancellationToken ct)
+        {
+            Interlocked.Increment(ref polls);
+            user.Received(await _queue.Reader.ReadAsync(ct));
+        }
+    }
+
     private static void AssertAllArrived(RunReport report)
     {
         Assert.True(report.Verdict == Verdict.Passed, report.Sentence.ToString());
@@ -54,13 +70,13 @@ public sealed class PollingConsumerTests
         Assert.Equal(0, report.Scenarios[1].Measured.Endpoints.Sum(endpoint => endpoint.Http.Failed));
     }
 
-    private async Task<RunReport> RunAsync(Func<VirtualUser, CancellationToken, Task> poll)
+    private async Task<RunReport> RunAsync(Func<VirtualUser, CancellationToken, Task> poll, int iterations = 1)
     {
         using var folder = new TempFolder();
         var result = await LoadTest.Create(["--out", folder.Path, "--quiet"])
             .Queue("jobs", TimeSpan.FromMinutes(1))
             .Scenario("send", Load.Iterations(20, 1).For(minutes: 1), (user, ct) => _queue.Writer.WriteAsync(user.Stamp("jobs"), ct))
-            .Scenario("work", Load.Users(2, iterations: 1), (user, ct) => user.ListenAsync(token => poll(user, token), ct))
+            .Scenario("work", Load.Users(2, iterations), (user, ct) => user.ListenAsync(token => poll(user, token), ct))
             .RunAsync(TestContext.Current.CancellationToken);
         return result.Report!;
     }

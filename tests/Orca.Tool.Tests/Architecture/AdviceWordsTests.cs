@@ -13,8 +13,8 @@ public sealed partial class AdviceWordsTests
     // Only a test with think time, polling, feeds, pages, messages, or its own clients gets these.
     private static readonly string[] OnlyForCode =
     [
-        "avoid-blocking", "finish-polling", "libraries", "log-in", "provide-rows", "raise-grace", "raise-max-users", "until",
-        "warm-up-clients",
+        "avoid-blocking", "finish-polling", "libraries", "listen-with-poll", "log-in", "provide-rows", "raise-grace", "raise-max-users",
+        "until", "warm-up-clients",
     ];
 
     private static readonly List<(string Code, string Text, string[] Others)> All = [.. FindAdvice()];

@@ -62,6 +62,12 @@ internal sealed class Listener(SimulatedUser user)
         using var canceling =
             ct.UnsafeRegister(static (listener, ct) => ((Listener)listener!).End(new OperationCanceledException(ct)), this);
 
+        // The fixed iterations that are left after the last message end at once, so that none begins another poll.
+        if (!user.HasPlannedTime && Load.Run.Queues?.IsReleased == true)
+        {
+            Interlocked.Exchange(ref _wait, null)?.Execute();
+        }
+
         // Either the dispatcher finds the wait, or this thread sees that the user's time is over.
         Interlocked.MemoryBarrier();
         if (user.IsDismissed || Load.Run.Clock.Now >= user.DismissedAt || Load.Run.IsStopped || Load.Run.Queues?.IsReleased == true)
