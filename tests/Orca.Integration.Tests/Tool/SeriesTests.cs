@@ -61,6 +61,26 @@ public sealed class SeriesTests : IDisposable
         Assert.Equal("requests fails more often: its failures went from 0% to 100%.", (string)comparison["sentence"]!);
     }
 
+    [Fact]
+    public async Task Against_CheckoutsWhoseCodeStartsOneService_IsBadInput()
+    {
+        using var other = new TempFolder();
+        Services.SampleService.Create(_folder, "service");
+        var code = $"""
+            await LoadTest.Create(args).Service(@"{_folder.At("service", "Shop.dll")}")
+                .Scenario("requests", Load.Users(1).For(hours: 1), async (user, ct) => await user.Http.GetAsync("/", ct)).RunAsync();
+            """;
+        foreach (var program in new[] { CompiledProgram.Create(other, code), CompiledProgram.Create(_folder, code) })
+        {
+            // The process that guards a service needs this file.
+            File.Copy(Path.ChangeExtension(OrcaProcess.Program, ".deps.json"), Path.ChangeExtension(program, ".deps.json"));
+        }
+
+        var result = await RunAsync($"run program --against {other.Path} {TenIterations}", ExitCode.BadInput);
+
+        Assert.Contains("Both sides would start", $"{result}");
+    }
+
     [Theory]
     [InlineData("{url}/A/")]
     [InlineData("{checkout}")]
