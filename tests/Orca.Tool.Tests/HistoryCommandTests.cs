@@ -30,6 +30,17 @@ public sealed class HistoryCommandTests : IDisposable
         await AssertAsync(ExitCode.Passed, "nightly (https://shop.test)");
     }
 
+    [Theory]
+    [InlineData(23, ExitCode.Failed)]
+    [InlineData(25, ExitCode.Passed)]
+    public async Task Check_OneFastNightDelaysTheProof_FailsWhenTheChangeIsFound(int last, int exitCode)
+    {
+        Write(10, last);
+        Write(20, 20, run => run with { Scenarios = Make(17).Scenarios });
+
+        await AssertAsync(exitCode, "became slower on Mar 18", "--check");
+    }
+
     [Fact]
     public async Task Json_ChangeWithOtherDronesAndVersions_HasOneChangeThatNamesThem()
     {
@@ -51,6 +62,7 @@ public sealed class HistoryCommandTests : IDisposable
         Write(10, 17);
         Write(18, 28, run => run with { Tags = run.Tags.SetItem("branch", "idea") });
         await AssertAsync(ExitCode.Passed, "No lasting change in 8 valid runs of main.", "--check");
+        await AssertAsync(ExitCode.Passed, "left out 11 later runs with another branch", "--check");
         await AssertAsync(ExitCode.Passed, "No lasting change in 11 valid runs of idea.", "--check", "--branch", "idea");
 
         Write(29, 32, run => run with { Verdict = Verdict.Invalid });

@@ -21,7 +21,8 @@ internal sealed class HistoryChange(List<MetricChange> metrics, List<FinishedRun
     /// <summary>Gets the number of runs from <see cref="First"/> to the latest, with both.</summary>
     public int Age => runs.Count - Lead.First;
 
-    public bool FailsCheck => Lead.IsWorse && Age <= RecentRuns;
+    // A change that took long to prove must still fail the check: in the run that found it, and in the next.
+    public bool FailsCheck => Lead.IsWorse && (Age <= RecentRuns || metrics.Min(metric => metric.Proof) >= runs.Count - 2);
 
     /// <summary>Gets a text such as <c>checkout/pay became slower</c>.</summary>
     public string Headline => (Lead.Metric, Lead.IsWorse) switch
@@ -38,6 +39,8 @@ internal sealed class HistoryChange(List<MetricChange> metrics, List<FinishedRun
 
     public string Commits => (LastBefore.Commit, First.Commit) switch
     {
+        (_, null) when Lead.IsGradual => $"gradually, around run {First.Summary.Id}",
+        (_, var first) when Lead.IsGradual => $"gradually, around commit {first}",
         (null, null) => $"after run {LastBefore.Summary.Id}, by {First.Summary.Id}",
         (null, var first) => $"by commit {first}",
         (var last, null) => $"after commit {last}",
@@ -48,7 +51,7 @@ internal sealed class HistoryChange(List<MetricChange> metrics, List<FinishedRun
     public string Sentence => $"{Headline} on {Day}: {Size}, {Commits}.";
 
     /// <summary>Gets a sentence that says which end of <see cref="Commits"/> is which, or null if they are no range.</summary>
-    public string? Suspect => (LastBefore.Commit, First.Commit) is ({ } last, { } first) && last != first
+    public string? Suspect => (LastBefore.Commit, First.Commit) is ({ } last, { } first) && last != first && !Lead.IsGradual
         ? $"It first showed at commit {first}, and not yet at {last}."
         : null;
 

@@ -23,7 +23,7 @@ internal sealed record LastingChangeDocument(
 {
     public static LastingChangeDocument From(HistoryChange change) => new(
         change.Sentence,
-        [.. change.ListDetails()],
+        [.. change.ListDetails().Prepend(change.Suspect).OfType<string>()],
         change.Lead.IsWorse,
         change.Age,
         PastRunDocument.From(change.LastBefore),

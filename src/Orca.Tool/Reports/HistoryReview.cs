@@ -9,8 +9,9 @@ internal sealed class HistoryReview(RunCatalog catalog)
 {
     private readonly List<VariantDocument> _histories = [];
     private readonly List<Problem?> _problems = [];
-    private readonly List<string> _failures = [];
+    private readonly List<HistoryChange> _failures = [];
     private readonly List<string> _doubts = [];
+    private readonly List<string> _leftOut = [];
 
     public static async Task<HistoryReview> ReadAsync(RunCatalog catalog, FinishedRuns runs, CancellationToken ct)
     {
@@ -46,16 +47,17 @@ internal sealed class HistoryReview(RunCatalog catalog)
     public HistoryDocument ToDocument(bool isCheck)
     {
         List<string> warnings = [.. _problems.OfType<Problem>().Select(problem => problem.What).Distinct()];
-        var recent = $"within the last {HistoryChange.RecentRuns} runs";
+        var recent = $"within the last {_failures.Select(change => change.Age).Append(HistoryChange.RecentRuns).Max()} runs";
+        var headlines = _failures.Select(change => change.Headline).Distinct();
         var (exitCode, check) = (isCheck, _failures.Count, warnings.Count, _doubts.Count) switch
         {
             (false, _, _, _) => (ExitCode.Passed, (string?)null),
-            (_, > 0, _, _) => (ExitCode.Failed, $"FAILED: {Phrases.List(_failures.Distinct())} {recent}."),
+            (_, > 0, _, _) => (ExitCode.Failed, $"FAILED: {Phrases.List(headlines)} {recent}."),
             (_, _, > 0, _) => (ExitCode.Invalid, "INCONCLUSIVE: Some runs are missing, so Orca could overlook a change."),
             (_, _, _, > 0) => (ExitCode.Invalid, $"INCONCLUSIVE: {string.Join(' ', _doubts)}"),
             _ => (ExitCode.Passed, $"PASSED: No lasting change for the worse began {recent}."),
         };
-        return new(exitCode, check, warnings, _histories);
+        return new(exitCode, check, [.. warnings, .. _leftOut], _histories);
     }
 
     private async Task AddAsync(IGrouping<string, FinishedRun> test, CancellationToken ct)
@@ -63,6 +65,12 @@ internal sealed class HistoryReview(RunCatalog catalog)
         var branch = TestHistory.FindMainBranch(test);
         var runs = test.Where(run => run.Branch == branch).ToList();
         var latest = runs[0];
+        if (test.TakeWhile(run => run.Branch != branch).Count() is > 0 and var later)
+        {
+            _leftOut.Add($"The compared runs of {test.Key} end with {latest.Summary.Id}. "
+                + $"Orca left out {Figures.Count(later, "later run")} with another branch or none: check their tag, or use --branch.");
+        }
+
         if (latest.Flaw is { } flaw)
         {
             _doubts.Add($"The latest run of {test.Key}, {latest.Summary.Id}, can't be compared: {flaw}.");
@@ -79,7 +87,7 @@ internal sealed class HistoryReview(RunCatalog catalog)
             _problems.Add(found.Problem);
             if (current.Contains(variant.Latest.Load))
             {
-                _failures.AddRange(found.Changes.Where(change => change.FailsCheck).Select(change => change.Headline));
+                _failures.AddRange(found.Changes.Where(change => change.FailsCheck));
             }
 
             if (variant.Latest.Load == latest.Load && !found.HasEnoughRuns)

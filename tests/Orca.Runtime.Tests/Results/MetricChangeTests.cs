@@ -25,6 +25,16 @@ public sealed class MetricChangeTests
     }
 
     [Fact]
+    public void Find_DriftOrStep_OnlyTheDriftIsGradual()
+    {
+        double[] drift = [.. Enumerable.Range(0, 40).Select(run => 50 * Math.Pow(1.03, Math.Max(0, run - 12)))];
+        double[] step = [.. Enumerable.Range(0, 40).Select(run => run < 12 ? 50 : 70)];
+
+        Assert.True(ChangePoints.Find(drift, Rule).Select(point => point.IsGradual).Distinct().Single());
+        Assert.False(Assert.Single(ChangePoints.Find(step, Rule)).IsGradual);
+    }
+
+    [Fact]
     public void Find_AnyValues_KeepsEachChangeWhenRunsAreAdded() => Seeds.Each(1, 50, seed =>
     {
         var random = new Random(seed);

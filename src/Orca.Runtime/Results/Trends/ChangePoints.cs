@@ -24,6 +24,9 @@ internal static class ChangePoints
     // An outlier is this many median deviations away, which are three standard deviations, and at least 35%.
     private const double OutlierDeviations = 4.5, NearestOutlier = 0.3;
 
+    // A change is gradual if the runs next to it show less than this share of it.
+    private const double LeastLeap = 0.5;
+
     public static List<ChangePoint> Find(double[] values, ChangeRule rule)
     {
         // Most counts and failures never move.
@@ -33,16 +36,17 @@ internal static class ChangePoints
         }
 
         var starts = FindStarts(Array.ConvertAll(values, value => Math.Log(Math.Max(value, rule.Least))), rule);
-        starts.Add(values.Length);
+        starts.Add((values.Length, values.Length));
         List<ChangePoint> points = [];
         for (var i = 1; i < starts.Count - 1; i++)
         {
-            var place = starts[i];
-            var before = Median(values.AsSpan(Math.Max(starts[i - 1], place - Nearby)..place));
-            var after = Median(values.AsSpan(place..Math.Min(starts[i + 1], place + Nearby)));
+            var (place, proof) = starts[i];
+            var before = Median(values.AsSpan(Math.Max(starts[i - 1].Place, place - Nearby)..place));
+            var after = Median(values.AsSpan(place..Math.Min(starts[i + 1].Place, place + Nearby)));
             if (Math.Abs(after - before) >= rule.Least)
             {
-                points.Add(new(place, before, after));
+                var leap = Median(values.AsSpan(place, FewestAfter)) - Median(values.AsSpan(place - FewestAfter, FewestAfter));
+                points.Add(new(place, before, after) { Proof = proof, IsGradual = leap / (after - before) < LeastLeap });
             }
         }
 
@@ -56,14 +60,14 @@ internal static class ChangePoints
         return (sorted[sorted.Length / 2] / 2) + (sorted[(sorted.Length - 1) / 2] / 2);
     }
 
-    /// <summary>Lists where each level begins, the first at 0.</summary>
-    private static List<int> FindStarts(double[] logs, ChangeRule rule)
+    /// <summary>Lists where each level begins, the first at 0, and the last run that it took to prove it.</summary>
+    private static List<(int Place, int Proof)> FindStarts(double[] logs, ChangeRule rule)
     {
-        List<int> starts = [0];
+        List<(int Place, int Proof)> starts = [(0, 0)];
         var earlierSpread = 0.0;
         for (var next = FewestBefore; next <= logs.Length - FewestAfter; next++)
         {
-            var before = logs.AsSpan(Math.Max(starts[^1], next - MostBefore)..next);
+            var before = logs.AsSpan(Math.Max(starts[^1].Place, next - MostBefore)..next);
             var after = logs.AsSpan(next, Math.Min(UsualAfter, logs.Length - next));
             var level = Measure(before, rule);
             var spread = level.Runs < Nearby ? Math.Max(level.Spread, earlierSpread) : level.Spread;
@@ -75,11 +79,11 @@ internal static class ChangePoints
                 continue;
             }
 
-            var earliest = Math.Max(starts[^1] + FewestAfter, end - Nearby);
+            var earliest = Math.Max(starts[^1].Place + FewestAfter, end - Nearby);
             var start = earliest + Locate(logs.AsSpan(earliest..end), level.Mean, Median(logs.AsSpan(next..end)));
             if (end - start >= FewestAfter)
             {
-                starts.Add(start);
+                starts.Add((start, end - 1));
                 earlierSpread = spread;
                 next = end - 1;
             }
@@ -146,4 +150,10 @@ internal static class ChangePoints
 internal sealed record ChangeRule(double Factor, double Least, bool IsErratic = false);
 
 /// <summary>The index of the first value of a new level, and the medians of the nearby values on both sides.</summary>
-internal readonly record struct ChangePoint(int Place, double Before, double After);
+internal readonly record struct ChangePoint(int Place, double Before, double After)
+{
+    /// <summary>Gets the index of the value with which the change was first found.</summary>
+    public int Proof { get; init; }
+
+    public bool IsGradual { get; init; }
+}

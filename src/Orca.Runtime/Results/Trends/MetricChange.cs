@@ -31,6 +31,12 @@ internal sealed record MetricChange(FinalFigures Subject, string Metric, int Las
         ["sent_bytes"] = new(Factor: 2, Least: 10_000),
     };
 
+    /// <summary>Gets the index of the run with which the change was first found.</summary>
+    public int Proof { get; init; }
+
+    /// <summary>Gets whether the metric drifted, so that no single run is to blame.</summary>
+    public bool IsGradual { get; init; }
+
     public bool IsWorse => After > Before;
 
     /// <summary>Gets the subject's name with its scenario, such as <c>checkout/pay</c>.</summary>
@@ -75,7 +81,11 @@ internal sealed record MetricChange(FinalFigures Subject, string Metric, int Las
         var known = subject.Where(reading => IsTelling(reading.Figures, metric)).ToArray();
         return from point in ChangePoints.Find(Array.ConvertAll(known, reading => reading.Figures.Values[metric]), Rules[statistic])
                let first = known[point.Place]
-               select new MetricChange(first.Figures, metric, known[point.Place - 1].Run, first.Run, point.Before, point.After);
+               select new MetricChange(first.Figures, metric, known[point.Place - 1].Run, first.Run, point.Before, point.After)
+               {
+                   Proof = known[point.Proof].Run,
+                   IsGradual = point.IsGradual,
+               };
     }
 
     // Failed requests are often fast, and do little work. An uncertain time stays, because a slower target is what makes it uncertain.
