@@ -37,6 +37,24 @@ public sealed class PollingConsumerTests
     }
 
     [Fact]
+    public async Task Poll_LastLongRequestIsCanceled_NoUserIsStuck()
+    {
+        using var folder = new TempFolder();
+        await using var server = new LoopbackServer(
+            async context => await context.Response.WriteAsync(await _queue.Reader.ReadAsync(context.RequestAborted)));
+
+        var result = await LoadTest.Create(["--out", folder.Path, "--quiet"])
+            .Queue("jobs", TimeSpan.FromMinutes(1))
+            .Scenario("send", Load.Iterations(200, 1).For(seconds: 3), (user, ct) => _queue.Writer.WriteAsync(user.Stamp("jobs"), ct))
+            .Scenario("work", Load.Users(2).For(seconds: 3), (user, ct) =>
+                user.ListenAsync(async token => user.Received(await user.Http.GetStringAsync(server.Address, token)), ct))
+            .Threshold("work stuck < 1%")
+            .RunAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(0, result.Report!.Thresholds[0].Value);
+    }
+
+    [Fact]
     public async Task Poll_ThrowsOnce_FailsOneIteration()
     {
         var polls = 0;

@@ -22,7 +22,7 @@ internal sealed partial class RequestMeter
 
     private bool IsInterrupted => IsCutByRun || (IsLate && IsCanceledWithItsUser && !HadItsTime) || IsLastPoll;
 
-    // A long poll is canceled when its user has finished listening.
+    // A long poll is canceled when its user has finished listening. That user isn't stuck.
     private bool IsLastPoll => _ct.IsCancellationRequested && user.Load.HasListeners && !IsLate && IsBeforeTimeout
         && _began <= user.Streams.ReleasedAt;
 

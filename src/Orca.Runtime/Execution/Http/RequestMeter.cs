@@ -467,7 +467,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             RecordTrace(trace, measured, time);
         }
 
-        if (!_isCarrier)
+        if (!_isCarrier && !IsLastPoll)
         {
             RecordEnd(measured);
         }
