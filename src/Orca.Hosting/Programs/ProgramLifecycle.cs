@@ -62,10 +62,10 @@ internal sealed class ProgramLifecycle : IDisposable
         }
     }
 
-    /// <summary>Runs each part of the teardown, also after one has failed, and returns the first problem. Later calls do nothing.</summary>
+    /// <summary>Runs each part of the teardown, also after one has failed, and says what failed. Later calls do nothing.</summary>
     public async Task<Problem?> TearDownAsync()
     {
-        Problem? first = null;
+        List<Problem> failures = [];
         var time = _context.Plan.CleanUpTime;
         foreach (var part in Delegate.EnumerateInvocationList(Interlocked.Exchange(ref _tearDown, null)))
         {
@@ -74,14 +74,15 @@ internal sealed class ProgramLifecycle : IDisposable
             using var end = new CancellationTokenSource();
             if (!over.IsCancellationRequested && await CallAsync(part, end, over.Token).ConfigureAwait(false) is { } e)
             {
-                first ??= limit.IsCancellationRequested
+                failures.Add(limit.IsCancellationRequested
                     ? new($"TearDown was not done within {DurationText.Format(time)}.") { Advice = "Make it faster, or raise grace." }
-                    : new($"TearDown {ErrorKind.SayFailed(e)}: {_context.Mask.Hide(ErrorKind.GetMessage(e)).TrimEnd('.')}.");
+                    : new($"TearDown {ErrorKind.SayFailed(e)}: {_context.Mask.Hide(ErrorKind.GetMessage(e)).TrimEnd('.')}."));
             }
         }
 
         await _context.CloseHttpAsync().ConfigureAwait(false);
-        return first is null ? null : first with { Code = ProblemCode.FailedTearDown };
+        var all = string.Join(' ', failures.Select(failure => failure.What).Distinct());
+        return failures is [var first, ..] ? first with { What = all, Code = ProblemCode.FailedTearDown } : null;
     }
 
     public void Dispose()

@@ -107,6 +107,16 @@ public sealed class SuiteTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task TearDown_TwoPartsThrow_NamesBoth()
+    {
+        var result = await RunAsync(LoadTest.Create().Scenario("visit", Twice, (user, ct) => user.Http.GetAsync("/", ct))
+            .TearDown(_ => Task.FromException(new IOException("no disk")))
+            .TearDown(_ => Task.FromException(new IOException("no queue"))));
+
+        Assert.Matches("no disk.*no queue", string.Join(' ', result.Report!.Reasons));
+    }
+
+    [Fact]
     public async Task Threshold_OnAPathOfSteps_SaysWhatToWrite()
     {
         var result = await RunAsync(LoadTest.Create().Threshold("visit/entry/login p95 < 1h").Scenario("visit", Twice, async (user, _) =>
