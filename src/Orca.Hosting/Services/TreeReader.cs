@@ -30,6 +30,7 @@ internal static partial class TreeReader
         return new([.. changed.Except(settings)], service?.BaselineSettings == SettingsChoice.Copy ? [] : settings, databases)
         {
             IsPrepared = service?.HasCommand == true,
+            Seeds = changed.FindAll(path => Names($"{service?.Prepare} {service?.Seed}", path)),
         };
     }
 
@@ -57,6 +58,10 @@ internal static partial class TreeReader
             ? null
             : ours with { Code = [.. ours.Code.Union(theirs.Code)], Settings = [.. ours.Settings.Union(theirs.Settings)] };
     }
+
+    // A command can run in a folder below the root. An absolute path is the same file for both sides, and matches no path of git.
+    public static bool Names(string command, string path) => command.Replace('\\', '/').Split(' ', '"', '\'', '<', '=', '@', ';')
+        .Any(word => $"/{path}".EndsWith($"/{word.Split("./")[^1]}", StringComparison.Ordinal));
 
     [GeneratedRegex(@"\.(cs|fs|vb|razor|cshtml|resx|sql|proto|dll|\w*proj|props|targets)$|(^|/)global\.json$")]
     private static partial Regex Source();

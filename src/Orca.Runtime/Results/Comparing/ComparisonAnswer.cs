@@ -207,7 +207,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     private static string WordOf(ComparedWork row) => row switch
     {
         { IsUnproven: true } => UnprovenRise,
-        { Finding: Finding.SameWork, Kind: Plans.WorkKind.Scans } => "no lost index",
+        { Finding: Finding.SameWork, Kind: Plans.WorkKind.Scans } => row.Candidate > row.Baseline ? "may read more" : "no lost index",
         { Finding: Finding.SameWork } when CountKind.Basic.Contains(row.Kind) && row.Candidate < 0.9 * row.Baseline => "unproven fall",
         { Finding: Finding.SameWork } when row.Candidate > CountKind.Of(row.Kind).Bound?.Factor * row.Baseline => "small amount",
         { Finding: Finding.SameWork } => CountKind.Costs.Contains(row.Kind) ? WithinBounds : "same",

@@ -15,6 +15,13 @@ internal sealed record TreeDifference(IReadOnlyList<string> Code, IReadOnlyList<
     /// <summary>Gets whether a command resets or fills the database of each side.</summary>
     public bool IsPrepared { get; init; }
 
+    /// <summary>Gets the changed files that such a command names.</summary>
+    public IReadOnlyList<string> Seeds { get; init; } = [];
+
+    private string? AboutSeeds => Seeds is []
+        ? null
+        : $"Each side used its own {Phrases.List(Seeds)}, so their data may differ. To share your copy, write its absolute path.";
+
     private string? AboutDatabases =>
         Databases is [] ? null : $"The baseline doesn't get your {Phrases.List(Databases)}, which git doesn't track.";
 
@@ -27,7 +34,7 @@ internal sealed record TreeDifference(IReadOnlyList<string> Code, IReadOnlyList<
         if (Code.Count > 0)
         {
             var lacksData = (hasRisen || comparison.ExitCode != ExitCode.Passed) && !IsPrepared && Databases.Count > 0;
-            return comparison.Warn(lacksData ? $"{AboutDatabases} {SameData}" : null, WarnOfMigration(comparison));
+            return comparison.Warn(lacksData ? $"{AboutDatabases} {SameData}" : null, AboutSeeds, WarnOfMigration(comparison));
         }
 
         var cause = Settings is []

@@ -7,7 +7,7 @@ namespace Orca.Results.Counts;
 /// <summary>Lets a threshold of the new build or a line of a file accept more work, or suggests a limit that would.</summary>
 internal sealed class Acceptance(RunReport[] candidate, AcceptedRises? accepted)
 {
-    // Bytes, and rows that vary between requests, differ by that much between equal builds.
+    // Bytes, and counts that vary between requests, differ by that much between equal builds.
     private const double Headroom = 1.1;
 
     /// <param name="row">A compared count.</param>
@@ -41,9 +41,8 @@ internal sealed class Acceptance(RunReport[] candidate, AcceptedRises? accepted)
         var limit = row.Kind switch
         {
             WorkKind.Allocated or WorkKind.Sent => Math.Ceiling(row.Candidate * Headroom / 1000),
-            WorkKind.Rows when !double.IsInteger(row.Candidate) => Math.Ceiling(row.Candidate * Headroom),
             WorkKind.Scans => Math.Ceiling(2 * row.Candidate) / 2,
-            _ => Math.Ceiling(row.Candidate),
+            _ => double.IsInteger(row.Candidate) ? row.Candidate : Math.Ceiling(row.Candidate * Headroom),
         };
         var unit = CountLimits.IsSize(row.Kind) ? "kB" : "";
         return string.Create(CultureInfo.InvariantCulture, $"{subject}target.{CountLimits.NameOf(row.Kind)} <= {limit}{unit}");

@@ -15,6 +15,16 @@ public sealed class ComparableSidesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [InlineData(4, 4)]
+    [InlineData(3.97, 5)]
+    public void Limit_ForACountThatVaries_HasRoom(double mean, int limit)
+    {
+        var rise = new ComparedWork(WorkKind.Queries, "GET /", 1, mean) { ToAccept = "target.queries" };
+
+        Assert.Equal([$"target.queries <= {limit}"], Acceptance.ListLimits([rise]));
+    }
+
+    [Theory]
     [InlineData("Old Drop", "Old", 1, ExitCode.Invalid, "^The baseline ran on a database with the migration Drop, .*--prepare")]
     [InlineData("Old Drop", "Old", 2, ExitCode.Failed, "The baseline ran on a database with the migration Drop,")]
     [InlineData("Old", "Old Index", 1, ExitCode.Invalid, "^The new build ran on a database with the migration Index,")]
