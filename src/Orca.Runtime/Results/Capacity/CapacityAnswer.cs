@@ -24,6 +24,8 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
 
     public override string Label => Word(report.Limit, report.Rate);
 
+    public override string Badge => report is { Limit: CapacityLimit.Target, Rate: not null } ? "capacity found" : Label;
+
     public override Tone Tone => report.ExitCode switch { ExitCode.Passed => Tone.Good, ExitCode.Failed => Tone.Bad, _ => Tone.Doubtful };
 
     public override string Sentence => report.Sentence;

@@ -30,6 +30,7 @@ internal sealed class ComparisonAnswer(RunComparison comparison) : Answer
     {
         { Finding: Finding.NotJudged or Finding.NotComparable } => Label,
         { ExitCode: ExitCode.Failed } => $"failed: {Label}",
+        _ when Summary.Warnings.Count is > 0 and var count => $"passed: {Label}, with {Figures.Count(count, "warning")}",
         _ => $"passed: {Label}",
     };
 

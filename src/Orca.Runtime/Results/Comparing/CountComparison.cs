@@ -122,7 +122,7 @@ internal static class CountComparison
 
         string DescribeUncounted(RunReport run) =>
             $"Run {run.RunId} of the {(runs.Baseline.Contains(run) ? "baseline" : "new build")} has no counts of work, "
-            + "and counting changes the times of the others. Make the runs of both sides with --count-work, or without it.";
+            + "but other runs do. Counting slows a service, so run both sides with --count-work, or both without it.";
     }
 
     private static bool RanInTurn(Sides<RunReport> runs)

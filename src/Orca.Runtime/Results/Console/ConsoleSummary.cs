@@ -46,8 +46,13 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         return SummaryText.Wrap(" ", Column.Fit(line, MostBodyLines * (width - 10)), width).Select(ink.Faint);
     }
 
-    private Table ListThresholds(bool passed) =>
-        RunTables.Thresholds(report with { Thresholds = report.Thresholds.RemoveAll(threshold => threshold.Passed != passed) });
+    private Table ListThresholds(bool passed)
+    {
+        var table = RunTables.Thresholds(report with { Thresholds = report.Thresholds.RemoveAll(threshold => threshold.Passed != passed) });
+        return passed && table.Rows.Length < report.Thresholds.Length
+            ? table with { Columns = [table.Columns[0] with { Name = "thresholds that passed" }, .. table.Columns[1..]] }
+            : table;
+    }
 
     private void WriteTotals()
     {

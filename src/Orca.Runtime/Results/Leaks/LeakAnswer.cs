@@ -46,7 +46,7 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
         new("type", kept => TypeNames.Shorten(kept.Type)),
         new("retained by", kept => kept.Holder ?? "no single holder"),
         new("more objects", kept => Cell.Count(kept.Count)),
-        new("in requests", kept => Cell.Count(kept.Requests), Priority.Low),
+        new("requests sent", kept => Cell.Count(kept.Requests), Priority.Low),
         new("for each request", kept => Size((double)kept.Bytes / kept.Requests)),
     ]);
 
@@ -101,7 +101,7 @@ internal sealed class LeakAnswer(LeakReport report) : Answer
         ChartLine[] lines =
         [
             new("", "faint", [.. points.Select(point => (point.X, point.Y))]),
-            new($"{LeakWording.Size(least)} for each request", "warn", [(x, y), (sent, limit)]) { IsDashed = true },
+            new($"limit: {LeakWording.Size(least)} for each request", "warn", [(x, y), (sent, limit)]) { IsDashed = true },
             Mark(LeakRoundKind.WarmUp, "dim", "○"),
             Mark(LeakRoundKind.Load, Tone switch { Tone.Good => "good", Tone.Bad => "bad", _ => "ink" }, "●"),
             Mark(LeakRoundKind.AfterRest, "ink", "◇"),
