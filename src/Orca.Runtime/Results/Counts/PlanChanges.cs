@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using Orca.Plans;
 
 namespace Orca.Results.Counts;
@@ -8,7 +9,7 @@ namespace Orca.Results.Counts;
 /// A scan alone fails nothing, as most applications have some. A cheaper read of the same table must be gone, and that query must keep
 /// its scans. So neither a new query nor another order of a join fails. What only real data could decide is a warning.
 /// </remarks>
-internal static class PlanChanges
+internal static partial class PlanChanges
 {
     /// <summary>Returns the compared scans, or null if a side has no plans.</summary>
     public static ComparedWork? Compare(ComparedEndpoint endpoint)
@@ -69,6 +70,11 @@ internal static class PlanChanges
     private static string? FindRisk(QueryRead old, QueryRead now)
     {
         var (before, after, table) = (old.Read, now.Read, now.Read.Table);
+        if (MayBeMisread(old, now))
+        {
+            return $"counts a scan of {table} that Orca 2.6 may have missed (record the baseline again)";
+        }
+
         if (after.Access > before.Access && Scans(now))
         {
             return $"scans {table}";
@@ -108,6 +114,12 @@ internal static class PlanChanges
             ? $"searches {now.Read.Table} by {NameIndex(now.Read)} instead of {NameIndex(old.Read)}"
             : null;
 
+    // It also has a search for any null check in an index, and on SQLite for any min or max with an index.
+    private static bool MayBeMisread(QueryRead old, QueryRead now) =>
+        old.Sql == now.Sql && old.Read is { Access: TableAccess.Search, Condition: null, StopsEarly: false }
+        && now.Read.Access != TableAccess.Search
+        && (now.Read.Condition is not null || (old.Read.Index == now.Read.Index && Extreme().IsMatch(now.Sql)));
+
     private static Loss? FindLoss(ImmutableArray<QueryPlan> before, ImmutableArray<QueryPlan> after) =>
         QueryChange.Match(before, after).Select(FindLoss).FirstOrDefault(loss => loss is not null);
 
@@ -133,7 +145,7 @@ internal static class PlanChanges
 
             var scan = table.Where(isCostly).MinBy(read => earlier.Count(read.IsLike))!;
             var lost = earlier.Where(IsCheap).MinBy(read => table.Count(read.IsLike))!;
-            if (!MayBeHarmless(lost, scan))
+            if (!MayBeHarmless(lost, scan) && !MayBeMisread(lost, scan))
             {
                 return new(table.Key, NameIndex(lost.Read), scan.Query);
             }
@@ -183,6 +195,9 @@ internal static class PlanChanges
         || read.Sql.StartsWith("SELECT EXISTS", StringComparison.OrdinalIgnoreCase);
 
     private static string NameIndex(TableRead read) => read.Index is { } index ? $"the index {index}" : "its primary key";
+
+    [GeneratedRegex(@"\b(min|max)\(", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Extreme();
 
     private sealed record Loss(string Table, string Index, WorkItem Query);
 }

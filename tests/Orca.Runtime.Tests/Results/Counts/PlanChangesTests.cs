@@ -63,6 +63,21 @@ public sealed class PlanChangesTests
     public void ListRisks_BaselineOfAnEarlierRelease_FindsNothingInTheSamePlan() => Assert.Equal(
         "", Judge([Plan(OfUsers, Searched with { Condition = null })], [Plan(OfUsers, Searched with { StopsEarly = true })]));
 
+    [Theory]
+    [InlineData(OfUsers, "email IS NOT NULL", null, "^GET / .* Orca 2.6 may have missed")]
+    [InlineData("SELECT max(day) FROM Users", null, "IX", "^GET / .* Orca 2.6 may have missed")]
+    [InlineData(OfUsers, null, null, "^fails$")]
+    public void Compare_ScanThatAnEarlierReleaseTookForASearch_OnlyWarns(string sql, string? condition, string? index, string expected)
+    {
+        var scan = Scanned with { Condition = condition, Index = index };
+
+        Assert.Matches(expected, Judge([Plan(sql, Searched with { Condition = null })], [Plan(sql, scan)]));
+    }
+
+    [Fact]
+    public void Compare_ViewThatAnEarlierReleaseSkipped_OnlyWarns() =>
+        Assert.Equal("GET / now scans Users.", Judge([Plan(OfUsers)], [Plan(OfUsers, Scanned)]));
+
     private static QueryPlan Plan(string sql, params TableRead[] reads) => new(new(sql, 1), [.. reads]);
 
     private static string Judge(QueryPlan[] before, QueryPlan[] after)
