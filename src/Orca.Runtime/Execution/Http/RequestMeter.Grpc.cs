@@ -37,6 +37,9 @@ internal sealed partial class RequestMeter
     private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && LacksReply && !IsReplyTooLarge && !IsOvertaken
         && !user.Streams.HasListened && !IsCanceledAsExpected && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
 
+    // A test catches the exception that ends a stream, and would swallow this one too.
+    private bool IsRefusedStream(string errorKind) => errorKind == "grpc:Unavailable" && Messages is { IsEmptyStream: true };
+
     /// <summary>Records a call that its client ended before any headers, if the call was sent, and the test expects that end.</summary>
     private bool TryRecordExpectedEnd(Exception failure)
     {

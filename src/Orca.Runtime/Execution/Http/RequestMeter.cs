@@ -347,7 +347,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
         if (failure is not null)
         {
-            http.Outcomes.Add(_owner, status, failure, user.Failures.OfRequest(failure.Kind, _owner.Step, _outer, measured.Endpoint));
+            var fact = user.Failures.OfRequest(failure.Kind, _owner.Step, _outer, measured.Endpoint);
+            http.Outcomes.Add(_owner, status, failure, fact, IsRefusedStream(failure.Kind));
         }
     }
 

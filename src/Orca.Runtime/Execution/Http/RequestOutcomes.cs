@@ -33,11 +33,12 @@ internal sealed class RequestOutcomes(SimulatedUser user)
         return new(part, _iteration, step, step?.Use ?? 0);
     }
 
-    /// <summary>Adds a request that has failed although it has a response.</summary>
-    public void Add(RequestOwner owner, int status, RequestFailure request, Failure fact)
+    /// <summary>Adds a request that has failed although it has a response. A refused gRPC stream counts like a 503.</summary>
+    public void Add(RequestOwner owner, int status, RequestFailure request, Failure fact, bool isRefusedStream)
     {
         StatusFailure? failure = request.Kind == HttpMeasurement.TooManyRedirects ? new(request.Kind, $"{request.Request} led to {request.Detail()}.")
             : status >= 500 ? new(HttpMeasurement.StatusPrefix + request.Kind, $"{request.Request} returned {request.Kind}.")
+            : isRefusedStream ? new(request.Kind, $"{request.Request} returned {request.Kind}.")
             : null;
         lock (_lock)
         {
@@ -54,7 +55,7 @@ internal sealed class RequestOutcomes(SimulatedUser user)
             }
 
             user.Failures.IsRejected = true;
-            if (failure is null || status == 503)
+            if (failure is null || status == 503 || isRefusedStream)
             {
                 (_open ??= []).Add(new(owner, steps, failure, fact));
             }

@@ -45,6 +45,31 @@ public sealed class GrpcCountTests
     }
 
     [Theory]
+    [InlineData(3, 0, false, 1)]
+    [InlineData(3, 0, true, 0)]
+    [InlineData(3, 2, false, 0)]
+    [InlineData(1, 0, false, 0)]
+    public async Task Unavailable_Caught_FailsTheIterationOnlyForARefusedStream(int first, int second, bool checks, int failed)
+    {
+        var calls = 0;
+        await using var server = await ServeAsync(context => Interlocked.Increment(ref calls) == 1
+            ? ReplyAsync(context, new byte[first * EmptyMessage])
+            : ReplyAsync(context, new byte[second * EmptyMessage], StatusCode.Unavailable));
+
+        var measured = await RunAsync(server.Address(), iterations: 2, run: async (user, ct) =>
+        {
+            using var call = Connect(user).AsyncServerStreamingCall(Streaming, null, default, []);
+            var thrown = await Record.ExceptionAsync(async () => await call.ResponseStream.ReadAllAsync(ct).CountAsync(ct));
+            if (checks)
+            {
+                user.Check("answered or shed", thrown is null or RpcException);
+            }
+        });
+
+        Assert.Equal(failed, measured.ResponseFailed.Count);
+    }
+
+    [Theory]
     [InlineData("server", true)]
     [InlineData("waiting client", true)]
     [InlineData("busy client", false)]
