@@ -17,12 +17,13 @@ internal sealed class HedgedCalls
         }
     }
 
-    public void Answered(int endpoint, long now)
+    // Without a delay between them, the second attempt can begin before the first.
+    public void Answered(int endpoint, long now, bool isRepeat)
     {
         lock (_methods)
         {
             var known = _methods.GetValueOrDefault(endpoint);
-            _methods[endpoint] = known with { Answered = now, AnsweredBefore = known.Answered };
+            _methods[endpoint] = new(isRepeat ? now : known.Repeated, Answered: now, AnsweredBefore: known.Answered);
         }
     }
 

@@ -27,6 +27,7 @@ internal sealed class HttpStream(SimulatedUser user, int endpoint, long began, M
     private long _allSent;
     private long _allReceived;
     private bool _wasUnary;
+    private bool _isRepeat;
     private volatile bool _isReading;
 
     /// <summary>Gets what records the stream, or null for a gRPC call that may be unary.</summary>
@@ -61,12 +62,13 @@ internal sealed class HttpStream(SimulatedUser user, int endpoint, long began, M
 
     public static HttpStream OfCall(SimulatedUser user, HttpRequestMessage request, int endpoint, long began, StatusSet expected)
     {
-        if (request.Headers.NonValidated.Contains(HedgedCalls.Header))
+        var isRepeat = request.Headers.NonValidated.Contains(HedgedCalls.Header);
+        if (isRepeat)
         {
             (user.OwnHttp.Hedges ??= new()).Repeated(endpoint, began);
         }
 
-        return new(user, endpoint, began, new GrpcReader(), new GrpcReader()) { _expected = expected };
+        return new(user, endpoint, began, new GrpcReader(), new GrpcReader()) { _expected = expected, _isRepeat = isRepeat };
     }
 
     public static HttpStream OfWebSocket(SimulatedUser user, int endpoint, long began) =>
@@ -79,7 +81,7 @@ internal sealed class HttpStream(SimulatedUser user, int endpoint, long began, M
     public void Answered(HttpResponseMessage response)
     {
         _response = response;
-        user.OwnHttp.Hedges?.Answered(endpoint, Now);
+        user.OwnHttp.Hedges?.Answered(endpoint, Now, _isRepeat);
     }
 
     /// <summary>Forgets what a gRPC call has sent, because the server hasn't processed it, and gets it again.</summary>
