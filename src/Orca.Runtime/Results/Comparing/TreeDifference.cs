@@ -20,7 +20,8 @@ internal sealed record TreeDifference(IReadOnlyList<string> Code, IReadOnlyList<
 
     private string? AboutSeeds => Seeds is []
         ? null
-        : $"Each side used its own {Phrases.List(Seeds)}, so their data may differ. To share your copy, write its absolute path.";
+        : $"Each side used its own {Phrases.List(Seeds)}, so their data may differ. "
+            + "For a file that has only rows and no schema, write its absolute path, so that both use your copy.";
 
     private string? AboutDatabases =>
         Databases is [] ? null : $"The baseline doesn't get your {Phrases.List(Databases)}, which git doesn't track.";
