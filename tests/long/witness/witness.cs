@@ -264,7 +264,9 @@ async Task Run(
     }
 
     List<string> facts = [];
-    var files = Files(Path.Combine(work, folder)).Except(there).ToArray();
+
+    // What a killed leader has written depends on the moment.
+    var files = Files(Path.Combine(work, folder)).Except(there).Where(file => !file.Contains("leader-1")).ToArray();
     if (files.SingleOrDefault(file => file.EndsWith("/report.json")) is { } file)
     {
         var report = JsonNode.Parse(File.ReadAllText(Path.Combine(work, folder, file)))!;
