@@ -31,14 +31,16 @@ public sealed class HistoryCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData(23, ExitCode.Failed)]
-    [InlineData(25, ExitCode.Passed)]
-    public async Task Check_OneFastNightDelaysTheProof_FailsWhenTheChangeIsFound(int last, int exitCode)
+    [InlineData(24, ExitCode.Failed)]
+    [InlineData(26, ExitCode.Passed)]
+    public async Task Check_StepOfEveryThirdNight_FailsWhenTheChangeIsFound(int last, int exitCode)
     {
         Write(10, last);
-        Write(20, 20, run => run with { Scenarios = Make(17).Scenarios });
+        Write(19, 20, run => run with { Scenarios = [] });
+        Write(22, 23, run => run with { Scenarios = [] });
 
         await AssertAsync(exitCode, "became slower on Mar 18", "--check");
+        await AssertAsync(ExitCode.Passed, $"\"runsSince\": {last - 17}", "--json");
     }
 
     [Fact]

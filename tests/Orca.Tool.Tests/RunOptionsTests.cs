@@ -24,7 +24,7 @@ public sealed class RunOptionsTests : IDisposable
         "--auth ntlm", "--account ada:a:b", "--resolve shop.test:443:127.0.0.1,[::1]", "--unix-socket shop.sock",
         "--account-columns user,password", "--location eu=70%",
         "--authority https://id.test/", "--token-url https://id.test/token", "--client load:a:b", "--client-secret-name load",
-        "--scope orders",
+        "--scope orders", "--seed ./fill",
     ];
 
     private readonly TempFolder _folder = new();

@@ -113,7 +113,7 @@ internal sealed class SimulatedService : DelegatingHandler
         var span = new ReceivedSpan(trace, $"{++_spans:x16}", server, "", ActivityKind.Client, _clock.GetUtcNow(), default, attributes);
         var query = _feed.Add(span)!;
         _feed.Add(trace, query with { Id = $"hook {_spans}", Kind = SpanKind.Rows, Amount = 1 });
-        _feed.Statements.Add("sqlite", sql, SqlitePlan.Read("0 SCAN orders", sql));
+        _feed.Statements.Add("sqlite", sql, SqlitePlan.Read("[[],[]]\n0 SCAN orders", sql));
     }
 
     private string AddSpan(string trace, string parent, ActivityKind kind, Dictionary<string, string> attributes)
