@@ -98,9 +98,9 @@ check_unknown() {
   open dapper-sqlite
   visit orders
   count unknown 4 8 "${generous[@]}"
-  undecided 'Orca saw no query'
+  undecided 'Bookshop uses Dapper and SQLite'
   has '.work.endpoints[0].queries' null
   count unknown-again 0 8
   compare unknown-compared 4 unknown unknown-again
-  shows "can't be compared.*Orca saw no query"
+  shows "can't compare the queries.*Bookshop uses Dapper and SQLite"
 }
