@@ -44,7 +44,7 @@ internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsort
         var isExtreme = scan["Index Cond"] is not null && scan["Filter"] is null && limited.Contains(scan);
         if (search.SparesRows || isExtreme)
         {
-            return read with { Access = TableAccess.Search, Index = search.Index };
+            return read with { Access = TableAccess.Search, Index = search.Index, IndexedColumns = search.Columns };
         }
 
         return limited.Find(other => other["Index Name"] is not null) is { } inOrder
@@ -70,7 +70,8 @@ internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsort
         if (Text(node, "Node Type") != "BitmapOr")
         {
             string[] terms = [.. parts.SelectMany(part => part.Terms)];
-            return new(index, terms, parts.Exists(part => part.SparesRows), parts.Exists(part => part.IsUnique));
+            var columns = parts.Max(part => part.Columns);
+            return new(index, terms, parts.Exists(part => part.SparesRows), parts.Exists(part => part.IsUnique), columns);
         }
 
         var either = string.Join(" OR ", parts.Select(part => string.Join(", ", part.Terms.Distinct())).Distinct());
@@ -93,7 +94,8 @@ internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsort
             .Concat(ofTable.SelectMany(index => FindUsable(index, all)));
         var isUnique = ofTable.Exists(index => index.IsUnique && index.Columns.All(key => all.Contains(new(key, PostgreSqlTerm.Equal))));
         string[] terms = [.. usable.Select(term => $"{term}"), .. used?.MaskFilter("postgresql") ?? []];
-        return new(name, terms, SparesRows: used?.Filter is not null || !terms.All(TableRead.IsNullCheck), isUnique);
+        var columns = ofTable.Max(index => (int?)FindUsable(index, all).DistinctBy(term => term.Column).Count());
+        return new(name, terms, SparesRows: used?.Filter is not null || !terms.All(TableRead.IsNullCheck), isUnique, columns);
     }
 
     // A B-tree narrows its search by a column only if all columns before it have one value.
@@ -142,5 +144,5 @@ internal sealed partial class PostgreSqlPlan(JsonNode searching, JsonNode unsort
     [GeneratedRegex(@"^(unnest|generate_(series|subscripts)|string_to_table|\w*to_tsquery|(jsonb?|regexp)_\w+)$")]
     private static partial Regex BuiltInFunction();
 
-    private sealed record Search(string? Index, string[] Terms, bool SparesRows, bool IsUnique = false);
+    private sealed record Search(string? Index, string[] Terms, bool SparesRows, bool IsUnique = false, int? Columns = null);
 }

@@ -29,6 +29,9 @@ public sealed record TableRead(string Table, TableAccess Access, string? Index =
     /// <summary>Gets whether the read can end once the query has enough rows.</summary>
     public bool StopsEarly { get; init; }
 
+    /// <summary>Gets the most columns of the condition that one index covers. Only a search on PostgreSQL has a value.</summary>
+    public int? IndexedColumns { get; init; }
+
     internal string[] Terms => Condition?.Split(And) ?? [];
 
     /// <summary>Returns whether a term of a condition only skips nulls, which usually spares few rows.</summary>

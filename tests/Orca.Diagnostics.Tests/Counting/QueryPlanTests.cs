@@ -106,6 +106,20 @@ public sealed class QueryPlanTests
         Assert.Equal(stops, PostgreSqlPlan.Read(plan, "SELECT max(o.day) FROM Orders AS o WHERE name = ?")!.Single().StopsEarly);
     }
 
+    [Theory]
+    [InlineData("""["tenant", "day"]""", 2)]
+    [InlineData("""["day", "tenant"]""", 1)]
+    [InlineData("""["day"]""", 1)]
+    public void Read_SeveralIndexesFit_CountsTheColumnsOfTheBest(string columns, int expected)
+    {
+        const string Scan = """
+            {"Node Type": "Index Scan", "Relation Name": "t", "Index Name": "A", "Index Cond": "(tenant = 7)", "Filter": "(day > 5)"}
+            """;
+        var plan = Twice(Scan, $"""[["A", "t", null, 0, ["tenant"]], ["B", "t", null, 0, {columns}]]""");
+
+        Assert.Equal(expected, PostgreSqlPlan.Read(plan)!.Single().IndexedColumns);
+    }
+
     [Fact]
     public void Fuzz_DamagedPlans_GiveOnlyNamesOnOneLine() => Fuzz.Run(300, random =>
     {

@@ -87,8 +87,14 @@ internal static partial class PlanChanges
                 : $"searches {table} by ({after.Condition}) instead of ({before.Condition})";
         }
 
-        return FindLaterStop(old, now) ?? FindOtherIndex(old, now);
+        return FindLaterStop(old, now) ?? FindNarrowerIndex(before, after) ?? FindOtherIndex(old, now);
     }
+
+    // PostgreSQL can still search for each column, but reads all that one of them finds.
+    private static string? FindNarrowerIndex(TableRead before, TableRead after) =>
+        before.IndexedColumns > 1 && after.IndexedColumns < before.IndexedColumns && !after.IsUnique
+            ? $"searches {after.Table} by ({after.Condition}) without its composite index"
+            : null;
 
     private static string? FindLaterStop(QueryRead old, QueryRead now)
     {

@@ -49,6 +49,14 @@ public sealed class PlanChangesTests
     public void ListRisks_ReadThatStoppedEarly_WarnsIfItCanStopLater(string sql, bool stops, string expected) => Assert.Matches(
         expected, Judge([Plan(OfUsers, Searched with { StopsEarly = true })], [Plan(sql, Searched with { StopsEarly = stops })]));
 
+    [Theory]
+    [InlineData(2, 1, "GET / now searches Users by (tenant=? AND day>?) without its composite index.")]
+    [InlineData(1, 2, "")]
+    [InlineData(null, 1, "")]
+    public void ListRisks_EachColumnKeepsAnIndex_WarnsOfALostCompositeIndex(int? before, int after, string expected) => Assert.Equal(
+        expected,
+        Judge([Plan(OfUsers, Searched with { IndexedColumns = before })], [Plan(OfUsers, Searched with { IndexedColumns = after })]));
+
     [Fact]
     public void ListRisks_IndexOfANullCheckIsLost_OnlyWarns() => Assert.Equal(
         "GET / now scans Users.", Judge([Plan(OfUsers, Searched with { Condition = "deleted IS NULL" })], [Plan(OfUsers, Scanned)]));
