@@ -27,6 +27,7 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
     private LateRenders? _watch;
     private Task _closing = Task.CompletedTask;
     private string? _refusal;
+    private (string Step, List<Node> Errors)? _lastRefusal;
     private bool _isClosed;
 
     public Answers Answers => answers;
@@ -110,7 +111,12 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
         {
             user.PageMeter.Transcribe(() => $"{verb} '{name}'" + (gesture.Until is { } until ? $" until {Quotes.Of(until)}" : ""));
             _refusal = null;
-            return act(new(user, name, gesture.Until) { MayBeRefused = gesture.MayBeRefused, OldErrors = oldErrors });
+            return act(new(user, name, gesture.Until)
+            {
+                MayBeRefused = gesture.MayBeRefused,
+                OldErrors = oldErrors,
+                LastRefusal = _lastRefusal,
+            });
         });
     }
 
@@ -168,7 +174,7 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
         });
     }
 
-    /// <summary>Returns the validation messages that the page had before, unless they are those of a refusal.</summary>
+    /// <summary>Returns the validation messages that the page had before.</summary>
     private async Task<List<Node>> SendFillingsAsync(Gesture gesture, CancellationToken ct)
     {
         Filling[] fillings = [.. _fillings];
@@ -177,7 +183,7 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
         List<Node> oldErrors;
         lock (Screen.Lock)
         {
-            oldErrors = _refusal is null ? Shown.Errors(Screen.Top) : [];
+            oldErrors = Shown.Errors(Screen.Top);
             Circuit.ForgetRunning();
         }
 
@@ -296,6 +302,11 @@ internal sealed partial class BlazorTab(VirtualUser user, Tab tab, Answers answe
         lock (Screen.Lock)
         {
             _refusal ??= expected.FindRefusal(Screen);
+            if (_refusal is not null)
+            {
+                var stillShown = Shown.Errors(Screen.Top).Intersect(_lastRefusal?.Errors ?? []);
+                _lastRefusal = (expected.Step, [.. stillShown, .. expected.ListNewErrors(Screen.Top)]);
+            }
         }
 
         if (_refusal is not null && !expected.MayBeRefused)

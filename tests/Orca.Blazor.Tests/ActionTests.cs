@@ -148,6 +148,24 @@ public sealed class ActionTests
 
     [Fact]
     [Trait("Duration", "Slow")]
+    public async Task Refusal_ThatStaysOnThePage_FailsOnlyAnotherAttempt()
+    {
+        await using var server = await Server.StartAsync();
+
+        await server.VisitAsync("/order", async (page, ct) =>
+        {
+            await page.Fill("Customer", "A").ExpectRefusal().ClickAsync("Save", ct);
+            await page.ClickAsync("Delete", until: "Sure?", ct);
+            await page.ClickAsync("Delete", until: "Deleted", ct);
+            await Assert.ThrowsAsync<FormRefusedException>(() => page.ClickAsync("Save", ct));
+            await Assert.ThrowsAsync<FormRefusedException>(() => page.PressAsync("Customer", "Enter", ct));
+        });
+
+        Assert.Equal(["Deleted"], server.Shop.Logged);
+    }
+
+    [Fact]
+    [Trait("Duration", "Slow")]
     public async Task Dialog_ThatAHandlerAwaits_EndsTheClickAndTakesTheNext()
     {
         await using var server = await Server.StartAsync();

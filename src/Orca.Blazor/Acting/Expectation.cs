@@ -31,6 +31,9 @@ internal sealed class Expectation(VirtualUser user, string step, string? until)
     /// <summary>Gets the errors that the page showed before the user filled anything.</summary>
     public List<Node> OldErrors { get; init; } = [];
 
+    /// <summary>Gets the last step that was refused, and the errors that refusals have left on the page.</summary>
+    public (string Step, List<Node> Errors)? LastRefusal { get; init; }
+
     public TimeSpan Left => user.Http.Timeout < TimeSpan.Zero
         ? Timeout.InfiniteTimeSpan
         : TimeSpan.FromTicks(Math.Max(0, (user.Http.Timeout - user.Context.Clock.GetElapsedTime(_began)).Ticks));
@@ -58,10 +61,17 @@ internal sealed class Expectation(VirtualUser user, string step, string? until)
         return _unchanged is null && text.Contains(_until!, StringComparison.Ordinal);
     }
 
+    /// <summary>Lists the errors that this action caused. Another attempt can cause those of a refusal again, without a render.</summary>
+    public IEnumerable<Node> ListNewErrors(Node parent)
+    {
+        var repeated = LastRefusal is { } last && (HasSubmitted || last.Step == step) ? last.Errors : [];
+        return Shown.Errors(parent).Except(OldErrors.Except(repeated));
+    }
+
     /// <summary>Returns the new validation messages of the forms, or null.</summary>
     public string? FindRefusal(Screen screen)
     {
-        var marks = Forms.Where(form => form.Top == screen.Top).SelectMany(Shown.Errors).Except(OldErrors).ToList();
+        var marks = Forms.Where(form => form.Top == screen.Top).SelectMany(ListNewErrors).Distinct().ToList();
         var lines = marks.Where(mark => !marks.Exists(other => other != mark && other.Path().Contains(mark)))
             .Select(Shown.Text).Where(text => text.Length > 0).Distinct().ToList();
         if (lines.Count > 0)
