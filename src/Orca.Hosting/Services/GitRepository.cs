@@ -70,7 +70,9 @@ internal sealed record GitRepository(string Root, string Prefix)
             var upstream = await FindUpstreamAsync(reference, ct).ConfigureAwait(false);
             if (await ReadAsync(["merge-base", "HEAD", commit, upstream ?? commit], ct).ConfigureAwait(false) is { } mergeBase)
             {
-                return new BaselineCommit(mergeBase, mergeBase == commit ? name : $"the merge base with {name}");
+                var isLocal = await ReadAsync(["merge-base", "--is-ancestor", mergeBase, commit], ct).ConfigureAwait(false) is not null;
+                var branch = isLocal ? name : $"the remote's {name}";
+                return new BaselineCommit(mergeBase, mergeBase == commit ? name : $"the merge base with {branch}");
             }
 
             return isShallow

@@ -190,7 +190,7 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         var known = Environments(planFile);
         return new Problem($"The plan has no environment '{environment}': {file} doesn't exist.")
         {
-            Advice = known.Length == 0 ? "Create that file, or run without an environment."
+            Advice = known.Length == 0 ? $"Add {Path.GetFileName(file)} to the test, or run without an environment."
                 : NearestName.Find(environment, known) is { } near ? $"Did you mean '{near}'? The plan has {string.Join(", ", known)}."
                 : $"Use one that the plan has: {string.Join(", ", known)}.",
             Code = ProblemCode.UnknownEnvironment,

@@ -130,7 +130,7 @@ public sealed class GitRepositoryTests : IDisposable
         var unpushed = await clone.CommitAsync("unpushed", "");
         await clone.CommitAsync("README.md", "");
 
-        Assert.Equal(colleague, Workshop.Good(await git.ResolveAsync("main", Ct)).Id);
+        Assert.Equal(new(colleague, "the merge base with the remote's main"), Workshop.Good(await git.ResolveAsync("main", Ct)));
         await clone.GitAsync("branch", "--force", "main", unpushed);
         Assert.Equal(unpushed, Workshop.Good(await git.ResolveAsync("main", Ct)).Id);
     }

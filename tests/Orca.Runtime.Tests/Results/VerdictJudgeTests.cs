@@ -116,7 +116,7 @@ public class VerdictJudgeTests
 
     [Theory]
     [InlineData("500", "500", "GET /products returned 500 for all 100 requests.")]
-    [InlineData("500", "TimeoutException", "GET /products returned 500, and no request succeeded.")]
+    [InlineData("500", "TimeoutException", "GET /products returned 500, and no request of 'pay' succeeded.")]
     [InlineData("500", "200", null)]
     [InlineData("404", "404", "100 of 100 requests (100%) failed: GET /products returned 404.")]
     public void Judge_AllRequestsFailedButNoIteration_Fails(string most, string others, string? reason)
@@ -128,7 +128,7 @@ public class VerdictJudgeTests
     }
 
     [Theory]
-    [InlineData(0, "GET /products gave no response within 5 s, and no request succeeded.")]
+    [InlineData(0, "GET /products gave no response within 5 s, and no request of 'pay' succeeded.")]
     [InlineData(5, "shop.test closed connections without a response: 5 of 100 iterations failed.")]
     public void Judge_RequestsInterruptedAtTheEnd_AreTheCauseOnlyIfNothingElseFailed(int failed, string reason)
     {
