@@ -31,7 +31,7 @@ public interface IRunSink
 
     /// <summary>Stores the report, so that it survives if this process ends from here on. The run counts as completed only afterwards.</summary>
     /// <param name="report">The complete report.</param>
-    /// <param name="ct">Canceled when the sink takes too long.</param>
+    /// <param name="ct">The leader's token. Orca sets no timeout, so the run doesn't end until this returns.</param>
     /// <returns>The report, with the folder or a link to the results if the sink has one; or why it can't be stored.</returns>
     ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct) => new(report);
 
