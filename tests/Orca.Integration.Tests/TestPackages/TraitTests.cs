@@ -50,14 +50,17 @@ public sealed class TraitTests : IAsyncDisposable
     {
         var result = await RunAsync(new Trait("OutOfMemory"), load: "1m");
 
-        if (result.Report!.Events.Any(happened => happened.Kind == RunEventKind.DroneLost))
+        // A process without memory can crash, before or after it reports the limit. One report is enough to name the cause.
+        var lost = result.Report!.Events.Count(happened => happened.Kind == RunEventKind.DroneLost);
+        var errors = result.Report.Scenarios.SelectMany(run => run.Measured.Errors).Select(error => error.Kind);
+        if (result.ExitCode == ExitCode.Aborted)
         {
-            Assert.Equal(ExitCode.Aborted, result.ExitCode);
+            Assert.Equal(2, lost);
         }
         else
         {
             Assert.Equal(ExitCode.Invalid, result.ExitCode);
-            Assert.Contains("Generator.Memory", result.Report.Scenarios.SelectMany(run => run.Measured.Errors).Select(error => error.Kind));
+            Assert.True(lost > 0 || errors.Contains("Generator.Memory"), "No drone was lost, but no iteration has the error.");
             Assert.Contains("ran out of memory", result.Report.Sentence.Text, StringComparison.Ordinal);
         }
 
