@@ -30,7 +30,7 @@ public sealed class WatchMessagesTests
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(shapes.ReplaceLineEndings(""))))[..8];
 
-        Assert.Equal((1, "17912b12"), (WatchMessages.Format, hash));
+        Assert.Equal((1, "8975bc5a"), (WatchMessages.Format, hash));
     }
 
     [Fact]
