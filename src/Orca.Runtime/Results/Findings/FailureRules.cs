@@ -164,6 +164,7 @@ internal sealed record FailedIterations(FailureCause Failure, Tally Iterations, 
             { IsOutOfRows: true } => $"{what}{since}: {iterations} of '{Scenario}' failed.",
             { Request: null } => $"{Capitalize(iterations)} of '{Scenario}' failed{since} {what}.",
             { IsOnlyResponse: true } => $"{what} for {All(count, "request")}.",
+            _ when failed == 0 && Scenario is null => $"{what}, and several scenarios had no successful request.",
             _ when failed == 0 => $"{what}, and no request of '{Scenario}' succeeded.",
             _ when count < failed && failed < all =>
                 $"{what}{since}: {Figures.Count(failed)} {ofAll} failed, {Figures.Count(count)} for this reason.",
