@@ -53,7 +53,11 @@ check_restart() {
   visit orders
   restart() { kill -9 "$server" && exec dotnet "$shop/Bookshop.dll" --urls "$address" --driver postgres \
     --database "${postgres_database/Database=postgres/Database=books}"; }
-  during_load restart
+
+  # A cold service on a busy machine would be killed before its first response, and such a run fails.
+  curl --silent --fail --output /dev/null "$address/orders"
+  restart_after_response() { await "a response" grep -E '^ +[0-9]+s .* [1-9][0-9.]*/s +6/s' "$reports/restart/output.txt" && restart; }
+  during_load restart_after_response
   count restart 4 60 --rate 6 "${generous[@]}" --threshold 'errors <= 100%' --threshold 'http.errors <= 100%'
   undecided 'exited or restarted'
 }
