@@ -1,6 +1,6 @@
 namespace Orca.Tests.Results;
 
-/// <summary>Scenarios that fail for the same cause share one finding, which can't name a single scenario.</summary>
+/// <summary>Failures that several scenarios, steps, or causes share.</summary>
 public sealed class SharedFailureTests
 {
     [Fact]
@@ -17,5 +17,23 @@ public sealed class SharedFailureTests
 
         var reason = Assert.Single(run.Finish(1).Reasons);
         Assert.Equal("GET /products returned 500, and several scenarios had no successful request.", reason.Text);
+    }
+
+    [Theory]
+    [InlineData(30, "GET /cart returned 500: 70 of 100 iterations failed, 30 for this reason.")]
+    [InlineData(0, "GET /cart returned 500: all 70 iterations failed, 30 for this reason.")]
+    public void Judge_CommonestStatusIsSpreadOverSteps_NamesTheStepThatFailedMostWithItsShare(int passed, string expected)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 70 + passed, 1)));
+        var drone = run.Drones[0].Iterate(passed).Iterate(40, error: "HTTP 502").Iterate(30, error: "HTTP 500");
+        drone.Requests("cart", 30, "500", request: "GET http://shop.test/cart").Requests("cart", 40, "200");
+        for (var step = 0; step < 10; step++)
+        {
+            drone.Requests($"page {step}", 4, "502").Requests($"page {step}", 60, "200");
+        }
+
+        run.Report(1);
+
+        Assert.Equal(expected, run.Finish(1).Reasons[0].Text);
     }
 }

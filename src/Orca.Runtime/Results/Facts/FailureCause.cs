@@ -124,7 +124,7 @@ internal sealed record FailureCause(string What, Advice Advice)
                           from error in ErrorStatistics.Create(step.Http!.Errors)
                           where error.Kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !HttpMeasurement.IsRejection(error.Kind)
                           where isRequest || !WasSurvived(step, error.Kind)
-                          orderby Names(thrown, facts, error.Kind) descending, HasThrown(step) descending,
+                          orderby HasFailedIterations(error.Kind) descending, HasThrown(step) descending,
                               step.Failed > 0 descending, error.Count descending
                           select (Http: step.Http!, Error: error)).ToList();
 
@@ -133,7 +133,7 @@ internal sealed record FailureCause(string What, Advice Advice)
         var inStep = failedStep is null ? "" : $"in step '{failedStep}' ";
 
         // If most failures had no failed request, the test itself failed.
-        return candidates is [var first, ..] && (Names(thrown, facts, first.Error.Kind) || first.Error.Count * 2 >= failed)
+        return candidates is [var first, ..] && (HasFailedIterations(first.Error.Kind) || first.Error.Count * 2 >= failed)
             ? WithEarlier(FromRequest(first.Http, first.Error, isDown, work), first.Http)
             : new(thrown is null ? "for a reason that wasn't recorded" : inStep + FromTest(thrown.Kind, facts),
                 new(Advice.RunOnce, "Run it with --once to see each step."))
@@ -149,6 +149,12 @@ internal sealed record FailureCause(string What, Advice Advice)
             && HttpMeasurement.IsStatus(error.Kind) && FromRequest(before, error, isDown, work) is var earlier
                 ? cause with { What = $"{earlier.What}, and then {cause.What}", Request = earlier.Request, Advice = earlier.Advice }
                 : cause;
+
+        // The commonest status can be spread over many steps, so that another one explains more.
+        bool HasFailedIterations(string kind) =>
+            Names(thrown, facts, kind) || (IsStatusError(thrown?.Kind) && errors.ContainsKey(HttpMeasurement.StatusPrefix + kind));
+
+        static bool IsStatusError(string? kind) => kind?.StartsWith(HttpMeasurement.StatusPrefix, StringComparison.Ordinal) == true;
 
         bool HasThrown(StepMeasurement step) => thrown is not null && 2 * step.Errors.GetValueOrDefault(thrown.Kind)?.Count >= thrown.Count;
 

@@ -168,6 +168,8 @@ internal sealed record FailedIterations(FailureCause Failure, Tally Iterations, 
             _ when failed == 0 => $"{what}, and no request of '{Scenario}' succeeded.",
             _ when count < failed && failed < all =>
                 $"{what}{since}: {Figures.Count(failed)} {ofAll} failed, {Figures.Count(count)} for this reason.",
+            { Request.Status: not null } when count < failed =>
+                $"{what}{since}: {iterations} failed, {Figures.Count(count)} for this reason.",
             _ => $"{what}{since}: {iterations} failed.",
         };
     }
