@@ -18,6 +18,7 @@ public sealed class HistoryCommandTests : IDisposable
 
     [Theory]
     [InlineData(16, ExitCode.Invalid, "Too few runs to find a change: 7 valid runs of main, and Orca needs 8.")]
+    [InlineData(18, ExitCode.Invalid, "has too few runs: a pass needs 10.")]
     [InlineData(19, ExitCode.Passed, "No lasting change in 10 valid runs of main.")]
     [InlineData(20, ExitCode.Failed, "FAILED: shop/step 03 became slower within the last 5 runs.")]
     [InlineData(22, ExitCode.Failed, "ms, after commit c0de0017, by c0de0018.")]
@@ -61,14 +62,33 @@ public sealed class HistoryCommandTests : IDisposable
     [Fact]
     public async Task Check_SlowRunsOfAnotherBranchOrInvalid_FindsNoChange()
     {
-        Write(10, 17);
+        Write(8, 17);
         Write(18, 28, run => run with { Tags = run.Tags.SetItem("branch", "idea") });
-        await AssertAsync(ExitCode.Passed, "No lasting change in 8 valid runs of main.", "--check");
+        await AssertAsync(ExitCode.Passed, "No lasting change in 10 valid runs of main.", "--check");
         await AssertAsync(ExitCode.Passed, "left out 11 later runs with another branch", "--check");
         await AssertAsync(ExitCode.Passed, "No lasting change in 11 valid runs of idea.", "--check", "--branch", "idea");
 
         Write(29, 32, run => run with { Verdict = Verdict.Invalid });
         await AssertAsync(ExitCode.Invalid, "The latest run of nightly, night-32, can't be compared: invalid.", "--check");
+    }
+
+    [Fact]
+    public async Task Check_OneRunOfMasterFollowsThoseOfMain_SaysHowToChoose()
+    {
+        Write(10, 21);
+        Write(22, 22, run => run with { Tags = run.Tags.SetItem("branch", "master") });
+
+        await AssertAsync(ExitCode.Invalid, "Its runs of other branches don't count: choose one with --branch.", "--check");
+    }
+
+    [Fact]
+    public async Task Check_SeveralTests_NamesEachThatFails()
+    {
+        Write(10, 21);
+        Write(10, 21, run => run with { RunId = $"{run.RunId}b", Name = "weekly" });
+
+        await AssertAsync(ExitCode.Failed, "shop/step 03 became slower in nightly", "--check");
+        await AssertAsync(ExitCode.Failed, "shop/step 03 became slower in weekly", "--check");
     }
 
     [Fact]

@@ -102,7 +102,12 @@ internal sealed class HistoryChange(List<MetricChange> metrics, List<FinishedRun
 /// <param name="Problem">Why some runs couldn't be read, or null.</param>
 internal sealed record HistoryChanges(List<HistoryChange> Changes, int Runs, string? Branch, Problem? Problem)
 {
+    public const int FewestToPass = ChangePoints.FewestBefore + HistoryChange.RecentRuns;
+
     public bool HasEnoughRuns => Runs >= ChangePoints.FewestRuns;
+
+    /// <summary>Gets whether a change in any of the recent runs would have enough runs before it.</summary>
+    public bool CanPassCheck => Runs >= FewestToPass;
 
     public string Sentence => (HasEnoughRuns, Changes.Count) switch
     {

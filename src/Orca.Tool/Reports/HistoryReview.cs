@@ -48,7 +48,8 @@ internal sealed class HistoryReview(RunCatalog catalog)
     {
         List<string> warnings = [.. _problems.OfType<Problem>().Select(problem => problem.What).Distinct()];
         var recent = $"within the last {_failures.Select(change => change.Age).Append(HistoryChange.RecentRuns).Max()} runs";
-        var headlines = _failures.Select(change => change.Headline).Distinct();
+        var namesTests = _histories.DistinctBy(history => history.Test).Count() > 1;
+        var headlines = _failures.Select(change => change.Headline + (namesTests ? $" in {change.First.Summary.Name}" : "")).Distinct();
         var (exitCode, check) = (isCheck, _failures.Count, warnings.Count, _doubts.Count) switch
         {
             (false, _, _, _) => (ExitCode.Passed, (string?)null),
@@ -90,9 +91,11 @@ internal sealed class HistoryReview(RunCatalog catalog)
                 _failures.AddRange(found.Changes.Where(change => change.FailsCheck));
             }
 
-            if (variant.Latest.Load == latest.Load && !found.HasEnoughRuns)
+            if (variant.Latest.Load == latest.Load && !found.CanPassCheck)
             {
-                _doubts.Add($"{test.Key} ({variant.Name}) has too few runs.");
+                var hasOthers = variant.Runs.Exists(run => run.Branch != branch);
+                _doubts.Add($"{test.Key} ({variant.Name}) has too few runs: a pass needs {HistoryChanges.FewestToPass}."
+                    + (hasOthers ? " Its runs of other branches don't count: choose one with --branch." : ""));
             }
         }
     }

@@ -34,6 +34,16 @@ public sealed class MetricChangeTests
         Assert.False(Assert.Single(ChangePoints.Find(step, Rule)).IsGradual);
     }
 
+    [Theory]
+    [InlineData(new double[] { 108, 117, 126, 136, 147, 159 }, "gradual")]
+    [InlineData(new double[] { 200, 200, 400, 400, 400, 400, 400 }, "step gradual")]
+    public void Find_NeighborsOfAChangeAreAlike_BlamesNeither(double[] latest, string kinds)
+    {
+        var points = ChangePoints.Find([.. Enumerable.Repeat(100.0, 15), .. latest], Rule);
+
+        Assert.Equal(kinds, string.Join(' ', points.Select(point => point.IsGradual ? "gradual" : "step")));
+    }
+
     [Fact]
     public void Find_AnyValues_KeepsEachChangeWhenRunsAreAdded() => Seeds.Each(1, 50, seed =>
     {

@@ -13,9 +13,9 @@ namespace Orca.Results.Trends;
 /// </remarks>
 internal static class ChangePoints
 {
-    public const int FewestRuns = FewestBefore + FewestAfter;
+    public const int FewestBefore = 5, FewestRuns = FewestBefore + FewestAfter;
 
-    private const int FewestBefore = 5, FewestAfter = 3, UsualAfter = 4, MostBefore = 30, Nearby = 10;
+    private const int FewestAfter = 3, UsualAfter = 4, MostBefore = 30, Nearby = 10;
     private const double SpreadsInMargin = 1.8, DoubtOfFewRuns = 50;
 
     // In margins. The first limits what one run can add, so that two outliers prove nothing.
@@ -24,8 +24,8 @@ internal static class ChangePoints
     // An outlier is this many median deviations away, which are three standard deviations, and at least 35%.
     private const double OutlierDeviations = 4.5, NearestOutlier = 0.3;
 
-    // A change is gradual if the runs next to it show less than this share of it.
-    private const double LeastLeap = 0.5;
+    // A change is gradual if the two runs next to it show less than this share of it.
+    private const double LeastLeap = 0.4;
 
     public static List<ChangePoint> Find(double[] values, ChangeRule rule)
     {
@@ -45,7 +45,7 @@ internal static class ChangePoints
             var after = Median(values.AsSpan(place..Math.Min(starts[i + 1].Place, place + Nearby)));
             if (Math.Abs(after - before) >= rule.Least)
             {
-                var leap = Median(values.AsSpan(place, FewestAfter)) - Median(values.AsSpan(place - FewestAfter, FewestAfter));
+                var leap = values[place] - values[place - 1];
                 points.Add(new(place, before, after) { Proof = proof, IsGradual = leap / (after - before) < LeastLeap });
             }
         }
