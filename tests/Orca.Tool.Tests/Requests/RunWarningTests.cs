@@ -69,6 +69,19 @@ public sealed class RunWarningTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", "empty instead of a GraphQL result")]
+    [InlineData("{\"data\":{\"a\":[1,2", "cut-off JSON instead of a GraphQL result")]
+    [Trait("Duration", "Slow")]
+    public async Task Run_GraphQlGetsIncompleteJson_Fails(string body, string expected)
+    {
+        await using var server = await ScriptedServer.StartAsync(TypedResults.Content(body, "application/json").ExecuteAsync);
+
+        var sentence = await RunAsync(ExitCode.Failed, $"run {server.Urls.Single()}/graphql -n 3 --body {{}} --fail-on-graphql-errors");
+
+        Assert.Matches(expected, sentence.GetProperty("text").GetString());
+    }
+
+    [Theory]
     [InlineData("--users 1", ExitCode.Passed)]
     [InlineData("--users 1 --fail-on-graphql-errors", ExitCode.Failed)]
     [InlineData("--users 1 --fail-on-graphql-errors --set warmUp=1s", ExitCode.Failed)]

@@ -14,8 +14,15 @@ internal static partial class GraphQlResponse
     /// <summary>Describes a response to a query that is no result at all, such as a sign-in page. Returns null for a result.</summary>
     public static string? FindOtherContent(string body, string? type)
     {
-        var isResult = body.AsSpan().TrimStart() is ['{' or '[', ..] || type is "text/event-stream" or "multipart/mixed";
-        return isResult || body is [] ? null : $"The response is {type ?? "text"} instead of a GraphQL result";
+        var content = body.AsSpan().Trim() switch
+        {
+            _ when type is "text/event-stream" or "multipart/mixed" => null,
+            ['{', .., '}'] or ['[', .., ']'] => null,
+            ['{' or '[', ..] => "cut-off JSON",
+            [] => type?.EndsWith("json", StringComparison.Ordinal) == true ? "empty" : null,
+            _ => type ?? "text",
+        };
+        return content is null ? null : $"The response is {content} instead of a GraphQL result";
     }
 
     /// <summary>Returns the first error's message in a response or in a batch of them, or null without an error.</summary>
