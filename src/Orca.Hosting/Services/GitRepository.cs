@@ -64,7 +64,10 @@ internal sealed record GitRepository(string Root, string Prefix)
             var reference = await ReadAsync(["rev-parse", "--verify", "--symbolic-full-name", name], ct).ConfigureAwait(false);
             if (name == "HEAD" || reference?.Split('/') is not ["refs", "heads" or "remotes", ..])
             {
-                return new BaselineCommit(commit, name);
+                // Git prefers a tag to a branch of the same name.
+                var ofBranch = await FindCommitAsync($"refs/heads/{name}", ct).ConfigureAwait(false);
+                var hidesBranch = ofBranch is not null && ofBranch != commit;
+                return new BaselineCommit(commit, hidesBranch ? $"the tag {name}, not the branch heads/{name}" : name);
             }
 
             var upstream = await FindUpstreamAsync(reference, ct).ConfigureAwait(false);

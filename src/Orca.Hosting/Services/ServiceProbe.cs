@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Orca.Measurement;
 
 namespace Orca.Hosting.Services;
 
@@ -87,6 +88,19 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         return addresses[0].ToString();
     }
 
+    // A script's server is often its child. Only Linux tells a process's parent.
+    private static bool IsOrDescendsFrom(int process, int ancestor)
+    {
+        if (process == ancestor)
+        {
+            return true;
+        }
+
+        var status = OperatingSystem.IsLinux() ? KernelFiles.Read($"/proc/{process}/status") : null;
+        var parent = Parent().Match(status ?? "");
+        return parent.Success && IsOrDescendsFrom(int.Parse(parent.Groups[1].ValueSpan, CultureInfo.InvariantCulture), ancestor);
+    }
+
     // Each is given by its loopback address.
     private static List<IPEndPoint> ListAnnounced(GuardedProcess service)
     {
@@ -136,7 +150,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         foreach (var listener in opened.Where(_checked.Add))
         {
             var owners = await PortOwners.FindAsync([listener.Address], listener.Port, clock, ct).ConfigureAwait(false);
-            if (owners?.Contains(service.Id) == true)
+            if (owners?.Any(owner => IsOrDescendsFrom(owner, service.Id)) == true)
             {
                 _ownedSince[listener] = clock.GetTimestamp();
             }
@@ -217,6 +231,9 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
 
         return new Uri(asked, "/");
     }
+
+    [GeneratedRegex(@"^PPid:\s+([1-9]\d*)", RegexOptions.Multiline)]
+    private static partial Regex Parent();
 
     // What ASP.NET Core logs. Serilog adds quotes.
     [GeneratedRegex("""Now listening on: \W{0,2}https?://(?<host>[^\s"/]+):(?<port>\d+)""")]

@@ -136,6 +136,18 @@ public sealed class GitRepositoryTests : IDisposable
     }
 
     [Fact]
+    public async Task ResolveAsync_TagHasTheNameOfABranch_SaysWhichItIs()
+    {
+        var tagged = await _repository.CommitAsync("first", "");
+        await _repository.GitAsync("tag", "main");
+        var latest = await _repository.CommitAsync("second", "");
+        var git = new GitRepository(_repository.Root, "");
+
+        Assert.Equal(new(tagged, "the tag main, not the branch heads/main"), Workshop.Good(await git.ResolveAsync("main", Ct)));
+        Assert.Equal(latest, Workshop.Good(await git.ResolveAsync("heads/main", Ct)).Id);
+    }
+
+    [Fact]
     public async Task CheckOutAsync_MissingLargeFile_HasTheOthersAndNamesIt()
     {
         Installed.Program("git-lfs");

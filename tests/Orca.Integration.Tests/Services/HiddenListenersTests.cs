@@ -6,7 +6,7 @@ using Orca.Tests.Tool.Services;
 
 namespace Orca.Tests.Services;
 
-/// <summary>As on macOS 27, .NET lists no listeners, but lsof does.</summary>
+/// <summary>Listeners that are hard to find: those of a script, and all on macOS 27, where only lsof lists them.</summary>
 public sealed class HiddenListenersTests : IDisposable
 {
     // .NET reads the tables with this function, and lsof with fopen.
@@ -32,6 +32,26 @@ public sealed class HiddenListenersTests : IDisposable
     public async Task Run_Service_GetsTheLoad(string mode, bool hasLsof)
     {
         var run = await RunAsync(hasLsof, "--service-env", $"MODE={mode}");
+
+        Assert.True(run.ExitCode == ExitCode.Passed, $"{run}");
+        Assert.Equal(["/", "/", "/"], File.ReadLines(_folder.At("shop", "requests")));
+    }
+
+    [Fact]
+    public async Task Run_SilentServerIsTheChildOfAScript_GetsTheLoad()
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            Assert.Skip("Only Linux tells a process's parent.");
+            return;
+        }
+
+        SampleService.Create(_folder, "shop");
+        var script = _folder.Write("shop/start", $"#!/bin/sh\nMODE=own-silent '{Installed.Program("dotnet")}' Shop.dll\nexit\n");
+        File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        string[] arguments = ["run", _folder.Write("shop.http", "GET /"), "--service", script, "-n", "3"];
+
+        var run = await OrcaProcess.RunCommandAsync([Installed.Program("dotnet"), OrcaProcess.Program, .. arguments], _folder.Path);
 
         Assert.True(run.ExitCode == ExitCode.Passed, $"{run}");
         Assert.Equal(["/", "/", "/"], File.ReadLines(_folder.At("shop", "requests")));
