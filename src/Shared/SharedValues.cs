@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Orca;
 
@@ -61,7 +62,29 @@ internal static class SharedValues
     }
 
     // Tuples have fields. Static options would keep a test's types from being unloaded.
-    private static JsonSerializerOptions CreateOptions() => new() { IncludeFields = true, PropertyNameCaseInsensitive = true };
+    private static JsonSerializerOptions CreateOptions() => new()
+    {
+        IncludeFields = true,
+        PropertyNameCaseInsensitive = true,
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RejectDerivedTypes } },
+    };
+
+    // JSON has only the members of the declared type, so reading it back wouldn't show what was lost.
+    private static void RejectDerivedTypes(JsonTypeInfo declared)
+    {
+        if (declared is not { Kind: JsonTypeInfoKind.Object, Type: { IsSealed: false, IsValueType: false } })
+        {
+            return;
+        }
+
+        declared.OnSerializing += value =>
+        {
+            if (value.GetType() != declared.Type)
+            {
+                throw new JsonException($"Its {value.GetType().Name} would be read back as {declared.Type.Name}");
+            }
+        };
+    }
 
     private static string FirstSentence(Exception e) => e.Message.Split(". ")[0].TrimEnd('.');
 }

@@ -26,6 +26,20 @@ internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.C
     private volatile Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
     private volatile string[] _names = [];
 
+    // The room for names that aren't reserved. It shrinks only after the name that took it can be found.
+    private readonly HashSet<string> _reserved = new(StringComparer.Ordinal);
+    private volatile int _room = cap;
+
+    /// <summary>Keeps room for a name, however many others come first. Call it before other threads use the table.</summary>
+    public void Reserve(string name)
+    {
+        var kept = Shorten(name, MostCharacters);
+        if (_room > 0 && !_numbers.ContainsKey(kept) && _reserved.Add(kept))
+        {
+            _room--;
+        }
+    }
+
     public int NumberOf(string name)
     {
         if (_numbers.TryGetValue(name, out var number))
@@ -48,10 +62,14 @@ internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.C
     /// <summary>Returns the number of a name, and allocates only if the name is kept.</summary>
     public int NumberOf(ReadOnlySpan<char> name)
     {
-        var numbers = _numbers;
-        return numbers.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(PlainText.Head(name, MostCharacters), out var number) ? number
-            : numbers.Count == cap ? Other
-            : Add(name.ToString());
+        var isFull = _room == 0;
+        var kept = PlainText.Head(name, MostCharacters);
+        if (_numbers.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(kept, out var number))
+        {
+            return number;
+        }
+
+        return isFull && !_reserved.GetAlternateLookup<ReadOnlySpan<char>>().Contains(kept) ? Other : Add(name.ToString());
     }
 
     public string NameOf(int number) => number == Other ? OtherName : _names[number];
@@ -66,7 +84,8 @@ internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.C
                 return known;
             }
 
-            if (_names.Length == cap)
+            var isReserved = _reserved.Contains(name);
+            if (_room == 0 && !isReserved)
             {
                 return Other;
             }
@@ -74,6 +93,7 @@ internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.C
             // The name is set first, so that a reader that sees the number finds it.
             _names = [.. _names, Shorten(mask(given), MostCharacters)];
             _numbers = new(_numbers, StringComparer.Ordinal) { [name] = _names.Length - 1 };
+            _room -= isReserved ? 0 : 1;
             return _names.Length - 1;
         }
     }

@@ -84,6 +84,7 @@ public sealed class SuiteTests : IAsyncDisposable
     [InlineData("function", "'function' can't be shared as JSON")]
     [InlineData("cycle", "'cycle' can't be shared as JSON")]
     [InlineData("lossy", "It reads back differently")]
+    [InlineData("derived", "Its Member would be read back as Guest")]
     [InlineData("request", "no room")]
     public async Task SetUp_Fails_SaysWhyBeforeTheLoad(string name, string expected)
     {
@@ -97,6 +98,7 @@ public sealed class SuiteTests : IAsyncDisposable
                 "function" => Task.Run(() => setUp.Share(name, () => 1), ct),
                 "cycle" => Task.Run(() => setUp.Share(name, cycle), ct),
                 "lossy" => Task.Run(() => setUp.Share(name, new Lossy { Id = 7 }), ct),
+                "derived" => Task.Run(() => setUp.Share(name, new List<Guest> { new("a"), new Member("b", 7) }), ct),
                 _ => Task.Run(async () => (await setUp.Http.GetAsync("/fail", ct)).EnsureSuccessStatusCode(), ct),
             }));
 
@@ -145,7 +147,37 @@ public sealed class SuiteTests : IAsyncDisposable
 
         var isSkipped = exitCode == ExitCode.Passed;
         Assert.Equal((exitCode, isSkipped ? 1 : 2), (result.ExitCode, result.Report!.Thresholds.Length));
-        Assert.Equal(isSkipped, result.Report.Notes.Any(note => note.Contains($"skips '{threshold}'", StringComparison.Ordinal)));
+        Assert.Equal(isSkipped, result.Report.Sentence.ToString().Contains($"skips '{threshold}'", StringComparison.Ordinal));
+        Assert.Equal(isSkipped, result.Report.Sentence.ToString().Contains("Orca guesses", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("shop/pay count == 2")]
+    [InlineData("checks.paid == 50%")]
+    [InlineData("metric.orders.sum == 2")]
+    public async Task Threshold_OneDroneUsedTooManyNamesBefore_SeesBothDrones(string threshold)
+    {
+        var test = LoadTest.Create().Threshold(threshold).Scenario("shop", Twice, async (user, _) =>
+        {
+            for (var name = 0; user.Id == 0 && name < 1_100; name++)
+            {
+                await UseAsync($"step {name}", $"check {name}", $"metric{name}", passes: true);
+            }
+
+            await UseAsync("pay", "paid", "orders", passes: user.Id == 1);
+
+            async Task UseAsync(string step, string check, string metric, bool passes)
+            {
+                await user.StepAsync(step, _ => ValueTask.CompletedTask);
+                user.Check(check, passes);
+                user.Count(metric);
+            }
+        });
+
+        var report = (await RunAsync(test)).Report!;
+
+        Assert.True(report.Scenarios[0].NamesOverCap > 0);
+        Assert.True(report.Thresholds[0].Passed, report.Sentence.Text);
     }
 
     [Fact]
@@ -172,6 +204,10 @@ public sealed class SuiteTests : IAsyncDisposable
         .RunAsync(TestContext.Current.CancellationToken);
 
     private sealed record Tenant(string Id, string Token);
+
+    private record Guest(string Name);
+
+    private sealed record Member(string Name, int Level) : Guest(Name);
 
     private sealed class Lossy
     {

@@ -64,6 +64,11 @@ internal sealed class ScenarioLoad : IDisposable
         {
             Recorder.Streams.NumberOf(threshold.Step!);
         }
+
+        foreach (var threshold in options.Plan.Thresholds.Where(one => one.IsAbout(Scenario.Name)))
+        {
+            ReserveNames(threshold);
+        }
     }
 
     public RunState Run { get; }
@@ -277,6 +282,26 @@ internal sealed class ScenarioLoad : IDisposable
     }
 
     public void Dispose() => Http.Dispose();
+
+    // If one drone counted such a name among those beyond the limit, the threshold would see only the other drones.
+    private void ReserveNames(Threshold threshold)
+    {
+        if (threshold.Step is { } step && !step.Contains(" /", StringComparison.Ordinal))
+        {
+            Recorder.Steps.Reserve(step);
+        }
+
+        if (threshold.Statistic.Name is { } name)
+        {
+            var table = threshold.Statistic.Kind switch
+            {
+                StatisticKind.Checks => Recorder.Checks,
+                StatisticKind.Metric => Recorder.Metrics,
+                _ => Recorder.Channels,
+            };
+            table.Reserve(name);
+        }
+    }
 
     private void TimeForThresholds(MeasuredPart part, int step, in RequestMeasurement request)
     {

@@ -33,8 +33,9 @@ internal static class ThresholdRules
     {
         if (run.Thresholds.Except(SkippedThresholds.RemoveFrom(run)).Select(result => $"'{result.Text}'").ToList() is [_, ..] skipped)
         {
-            var text = $"With --scenario, this run skips {string.Join(", ", skipped)}, for which its scenarios measured nothing.";
-            yield return new PlainFinding("thresholds-skipped", Severity.Note, text);
+            var text = $"With --scenario, this run skips {string.Join(", ", skipped)}, for which its scenarios measured nothing. "
+                + "Orca guesses that only the other scenarios would: to be sure, begin a threshold with its scenario.";
+            yield return new PlainFinding("thresholds-skipped", Severity.Warning, text);
         }
     }
 
