@@ -82,7 +82,7 @@ internal static class MetricNotes
             (Flaw.Negative, MetricKind.Times) => (negative, "Subtract the earlier time from the later one, and take both from one clock."),
             (Flaw.Negative, _) => (negative, "Add an offset, or use Gauge, which takes negative values."),
             (_, MetricKind.Times) => (large, "Record longer times as whole numbers of seconds."),
-            (_, MetricKind.Decimals) => (large, "Record large values as whole numbers, or in a larger unit."),
+            (_, MetricKind.Decimals) => (large, "Record large values as whole numbers of the type long, or in a larger unit."),
             _ => (large, "Record them in a larger unit."),
         };
     }
