@@ -7,6 +7,7 @@ using Orca.Results.Console;
 using Orca.Results.Files;
 using Orca.Results.Files.Page;
 using Orca.Results.Text;
+using Orca.Results.Views;
 
 namespace Orca.Tests.Results;
 
@@ -164,6 +165,45 @@ public sealed class FailedRequestsTests
         Api.Request(Part, Request("GET /export.bin") with { Status = 200, Connecting = connecting * 1_000_000, FirstByte = firstByte * 1_000_000, Total = 1_000_000_000 });
 
         Assert.Equal($"GET /export.bin was the slowest endpoint, with a p95 of 1 s; {phase}.", Finish("api p95 < 1ms").Sentence.Advice);
+    }
+
+    [Theory]
+    [InlineData(10, "GET /slow was the slowest endpoint, with a p50 of 100 ms")]
+    [InlineData(100, "GET /stalled was the slowest endpoint, with a p95 of 300 ms")]
+    public void Finish_ManyEndpoints_RanksThoseWithFewRequestsByTheirMedian(int requests, string expected)
+    {
+        foreach (var path in "abcdefghi".Select(letter => $"{letter}").Append("slow").Append("stalled"))
+        {
+            for (var i = 0; i < requests; i++)
+            {
+                var milliseconds = path switch { "slow" => 100, "stalled" when i % 10 == 0 => 300, _ => 10 };
+                Api.Request(Part, Request($"GET /{path}") with { Status = 200, Total = milliseconds * 1_000_000L });
+            }
+        }
+
+        var report = Finish();
+
+        Assert.StartsWith(expected, RequestText.Slowest(report), StringComparison.Ordinal);
+        Assert.StartsWith(RequestText.Endpoints(report)[0].Name, expected, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Finish_ServerStalls_ListsTheSlowestRequestsOfAllEndpointsFirst()
+    {
+        var report = Finish();
+        EndpointStatistics[] endpoints = [Endpoint("/orders", 2000, 88, 87), Endpoint("/products", 1970, 1900)];
+        var scenario = report.Scenarios[0] with { Measured = report.Scenarios[0].Measured with { Endpoints = [.. endpoints] } };
+
+        var table = RequestTables.Slowest(report with { Scenarios = [scenario] });
+
+        Assert.Equal(["/orders", "/products", "/products", "/orders", "/orders"], table.Rows.Select(row => row.Cells[0]?.Text));
+
+        static EndpointStatistics Endpoint(string path, params double[] times) => new()
+        {
+            Name = $"GET {path}",
+            Http = new(),
+            Slowest = [.. times.Select(time => new SlowRequest { Address = path, Time = time })],
+        };
     }
 
     [Fact]

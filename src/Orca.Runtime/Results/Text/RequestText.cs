@@ -11,12 +11,18 @@ internal static class RequestText
         report.Scenarios.SelectMany(scenario => scenario.Measured.Steps).Select(step => step.Http).OfType<HttpStatistics>();
 
     /// <summary>Lists the endpoints, the slowest first. If there are several scenarios, each name begins with its scenario.</summary>
-    public static List<EndpointStatistics> Endpoints(RunReport report) =>
-    [
-        .. report.Scenarios
-            .SelectMany(scenario => scenario.Measured.Endpoints.Select(endpoint => report.Scenarios.Length == 1 ? endpoint : endpoint with { Name = $"{scenario.Name}: {endpoint.Name}" }))
-            .OrderByDescending(endpoint => endpoint.Times?.P95),
-    ];
+    public static List<EndpointStatistics> Endpoints(RunReport report)
+    {
+        var endpoints = (from scenario in report.Scenarios
+                         from endpoint in scenario.Measured.Endpoints
+                         select report.Scenarios.Length == 1 ? endpoint : endpoint with { Name = $"{scenario.Name}: {endpoint.Name}" })
+            .ToList();
+        return [.. endpoints.OrderByDescending(endpoint => GetRankingTime(endpoint, endpoints.Count).Value)];
+    }
+
+    /// <summary>Returns the percentile that ranks an endpoint. Of many with few requests, a single stall would choose the top p95.</summary>
+    public static (int Percentile, double? Value) GetRankingTime(EndpointStatistics endpoint, int endpoints) =>
+        endpoints > 10 && endpoint.Times is { Count: < 100 } few ? (50, few.P50) : (95, endpoint.Times?.P95);
 
     /// <summary>Lists the failed requests by endpoint and kind, the most frequent first. Drones and reports of 2.0 have them by step only.</summary>
     public static List<(string Where, ErrorStatistics Error)> Failures(RunReport report)
@@ -60,7 +66,13 @@ internal static class RequestText
         var hasLead = report.Diagnosis?.First is not null || limits.Exists(limit => !limit.Passed);
         var cannotMatter = limits.Count > 0 && endpoints.TrueForAll(endpoint =>
             limits.TrueForAll(limit => !(endpoint.Times?.P95 >= ThresholdResult.NotableShare * limit.Limit)));
-        return endpoints.Count > 1 && !hasLead && !cannotMatter ? Slowest(endpoints, "p95", endpoint => endpoint.Times?.P95) : null;
+        if (endpoints.Count < 2 || hasLead || cannotMatter)
+        {
+            return null;
+        }
+
+        var statistic = $"p{GetRankingTime(endpoints[0], endpoints.Count).Percentile}";
+        return Slowest(endpoints, statistic, endpoint => GetRankingTime(endpoint, endpoints.Count).Value);
     }
 
     /// <summary>Names the endpoint that is slowest by a statistic, and where its time went; null if there is none.</summary>

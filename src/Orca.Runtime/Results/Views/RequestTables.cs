@@ -60,8 +60,9 @@ internal static class RequestTables
     {
         var wasSlow = report.Diagnosis?.First is { Kind: not ColdStartPattern.Kind }
             || report.Thresholds.Any(threshold => threshold is { Passed: false, Undecided: false, Value: not null, Unit: "ms" });
-        var requests = RequestText.Endpoints(report).OrderByDescending(endpoint => endpoint.Slowest.FirstOrDefault()?.Time)
+        var requests = RequestText.Endpoints(report)
             .SelectMany(endpoint => endpoint.Slowest, (endpoint, request) => (Endpoint: endpoint.Name, Request: request))
+            .OrderByDescending(row => row.Request.Time)
             .Select((row, rank) => (row.Endpoint, row.Request, IsBrief: wasSlow && rank < FewSlowest)).ToList();
         var table = Table.Of("Slowest requests", requests,
         [

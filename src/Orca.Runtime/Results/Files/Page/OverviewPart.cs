@@ -22,17 +22,19 @@ internal static class OverviewPart
 
     private static string? DescribeSlowest(RunReport report)
     {
-        if (RequestText.Endpoints(report) is [{ Times: { } times } endpoint, _, ..])
+        if (RequestText.Endpoints(report) is [{ Times: not null } endpoint, _, ..] endpoints)
         {
-            return $"{endpoint.Name}, with a p95 of {Format(times, endpoint.KnownPercentile)} for a single request.";
+            var (percentile, time) = RequestText.GetRankingTime(endpoint, endpoints.Count);
+            return $"{endpoint.Name}, with {Format(percentile, time!.Value, endpoint.KnownPercentile)} for a single request.";
         }
 
         var steps = report.Scenarios.SelectMany(scenario => scenario.Measured.Steps).Where(step => step.Service is not null).ToList();
         return steps.Count > 1 && steps.MaxBy(step => step.Service!.P95) is { } slowest
-            ? $"The step '{slowest.Name}', with a p95 of {Format(slowest.Service!, slowest.KnownPercentile)}."
+            ? $"The step '{slowest.Name}', with {Format(95, slowest.Service!.P95, slowest.KnownPercentile)}."
             : null;
 
-        static string Format(TimeStatistics times, double? known) => $"{(known < 95 ? "at least " : "")}{Figures.Time(times.P95)}";
+        static string Format(int percentile, double time, double? known) =>
+            $"a p{percentile} of {(known < percentile ? "at least " : "")}{Figures.Time(time)}";
     }
 
     private static string? DescribeErrors(RunReport report)
