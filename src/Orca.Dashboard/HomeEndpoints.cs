@@ -138,6 +138,11 @@ internal sealed class HomeEndpoints(
 
     private async Task<IResult> StartAsync(Visit visit, StartForm form)
     {
+        if (swarm.Outage is { } outage)
+        {
+            return visit.Defer(outage.ToString());
+        }
+
         var check = await checker.CheckAsync(form, visit.Aborted);
         if (check.Problems.Count > 0)
         {

@@ -259,8 +259,11 @@ internal sealed class LedRuns(
         }
 
         history.Expire();
+
+        // Another replica has started the run of this key first, which is what keys are for.
+        var isRepeat = result.IsLedElsewhere && !run.Announced.Task.IsCompleted;
         run.Complete(result);
-        Log(run, result.Problems);
+        Log(run, isRepeat ? [] : result.Problems);
     }
 
     private void Log(OrcaRun run, IEnumerable<Problem> problems)

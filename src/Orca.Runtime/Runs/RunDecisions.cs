@@ -95,8 +95,7 @@ internal static class RunDecisions
             $"{joined.Count} of {Figures.Count(quorum.Min, "drone")} joined{when}"
             + (joined.Count > 0 ? $" ({string.Join(", ", joined.Select(member => member.Record.Drone).Order(StringComparer.Ordinal))})" : "")
             + (declined.Count == 0 ? "; none declined." : "; declined: " + string.Join("; ", declined.Select(member => $"{member.Record.Drone}: {member.Record.Reason}")))
-            + string.Concat(run.Busy.CountBy(drone => drone.Run!)
-                .Select(other => $" Run {other.Key} holds {Figures.Count(other.Value, "drone")}."))
+            + DescribeBusy(run)
             + (run.Mismatched is [var first, ..] ? $" {first.Mismatch}" : "")
             + (run.Mismatched.Count > 1 ? $" In all, {run.Mismatched.Count} drones have another protocol version." : ""))
         {
@@ -104,6 +103,12 @@ internal static class RunDecisions
             Advice = AdviseOnQuorum(run),
         });
     }
+
+    // Other runs aren't to blame if their drones wouldn't be enough either.
+    private static string DescribeBusy(RunStatus run) => run is { Busy.Count: > 0, Place: { CanBeServed: false } place }
+        ? $" Even with its busy drones, the swarm needs {place.Lacking} more that can run this test."
+        : string.Concat(run.Busy.CountBy(drone => drone.Run!)
+            .Select(other => $" Run {other.Key} holds {Figures.Count(other.Value, "drone")}."));
 
     private static string AdviseOnQuorum(RunStatus run) => run switch
     {

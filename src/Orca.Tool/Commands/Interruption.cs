@@ -22,6 +22,9 @@ internal sealed class Interruption : IDisposable
 
     public CancellationToken Token => _phases[^1].Token;
 
+    /// <summary>Gets whether the process must end, which Ctrl-C doesn't demand.</summary>
+    public bool MustEnd => _ended.IsCancellationRequested;
+
     /// <summary>Forgets an earlier Ctrl-C, but no other signal.</summary>
     public void Renew() => _phases.Add(CancellationTokenSource.CreateLinkedTokenSource(_ended.Token));
 

@@ -59,15 +59,16 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
             return result;
         }
 
+        var exitCode = interruption.MustEnd ? ExitCode.Aborted : ExitCode.Interrupted;
         if (_id is null)
         {
-            return new(ExitCode.Interrupted, null, [new("The command was interrupted before the server confirmed a run.")]);
+            return new(exitCode, null, [new("The command was interrupted before the server confirmed a run.")]);
         }
 
         interruption.Renew();
-        var stopped = await UnlessInterruptedAsync(StopAsync(interruption.Token)).ConfigureAwait(false)
+        var stopped = await UnlessInterruptedAsync(StopAsync(isCtrlC: !interruption.MustEnd, interruption.Token)).ConfigureAwait(false)
             ?? Leave([new("The command was interrupted.")]);
-        return stopped.ExitCode == ExitCode.Aborted ? stopped with { ExitCode = ExitCode.Interrupted } : stopped;
+        return stopped.ExitCode == ExitCode.Aborted ? stopped with { ExitCode = exitCode } : stopped;
     }
 
     private static async Task<LoadTestResult?> UnlessInterruptedAsync(Task<LoadTestResult> work)
@@ -97,9 +98,9 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
     }
 
     // The status is 404 if the run has just ended.
-    private async Task<LoadTestResult> StopAsync(CancellationToken ct)
+    private async Task<LoadTestResult> StopAsync(bool isCtrlC, CancellationToken ct)
     {
-        JsonObject stop = new() { ["reason"] = "the command that started it was interrupted", ["interrupted"] = true };
+        JsonObject stop = new() { ["reason"] = "the command that started it was interrupted", ["interrupted"] = isCtrlC };
         var response = await server.CallAsync($"{RunPath}/stop", stop, one => one.IsTransient, CommandTimeout, CancellationToken.None)
             .ConfigureAwait(false);
         _isStopped = response.Status is 200 or 404;

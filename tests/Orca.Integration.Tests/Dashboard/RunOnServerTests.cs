@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text;
 using Orca.Results;
 using Orca.TestKit.Servers;
 
@@ -49,6 +51,38 @@ public sealed class RunOnServerTests : DashboardSetting
         Assert.True(await client.ExitAsync() == ExitCode.Interrupted, client.Output);
         var report = ReadOnlyReport("of-build");
         Assert.Equal((Verdict.Aborted, (await Nginx.StopAsync()).LongLength), (report.Verdict, report.Totals.Ok));
+    }
+
+    [Fact]
+    public async Task Run_CommandGetsSigterm_AbortsTheRunAsALocalOneDoes()
+    {
+        Publish(""" "visit": { "load": [ { "rate": 5, "for": "9m" } ] } """);
+        await Start(["dashboard", "--redis", await StartSwarmAsync(), "--listen", _address, "--token", Token]).GetAddressAsync();
+        await using var client = Run();
+
+        await UntilAsync(client, "drop+miss");
+        Signals.Send(client.Id, Signals.Terminate);
+
+        Assert.True(await client.ExitAsync() == ExitCode.Aborted, client.Output);
+    }
+
+    [Theory]
+    [InlineData("""{ "package": "Acme.Tests" }""")]
+    [InlineData("""{ "package": "Acme.Tests", "key": "nightly" }""")]
+    public async Task Start_RedisIsAway_AsksToRepeat(string request)
+    {
+        var ct = TestContext.Current.CancellationToken;
+        await using var redis = await RedisServer.StartAsync();
+        await Start(["dashboard", "--redis", redis.Endpoint, "--listen", _address, "--token", Token]).GetAddressAsync();
+        await redis.KillAsync();
+        using var http = new HttpClient { BaseAddress = new(_address), DefaultRequestHeaders = { Authorization = new("Bearer", Token) } };
+        using var swarm = await http.GetAsync("api/swarm", ct);
+
+        using var body = new StringContent(request, Encoding.UTF8, "application/json");
+        using var response = await http.PostAsync("api/runs", body, ct);
+
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.ServiceUnavailable), (swarm.StatusCode, response.StatusCode));
+        Assert.NotNull(response.Headers.RetryAfter);
     }
 
     private static async Task UntilAsync(RunningOrca orca, string text)

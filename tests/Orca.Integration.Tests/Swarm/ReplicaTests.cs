@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Security.Claims;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Orca.Hosting;
 using Orca.Results;
 using Orca.TestKit;
@@ -19,6 +20,7 @@ public sealed class ReplicaTests : IAsyncLifetime
 
     private readonly Workshop _shop = new();
     private readonly List<IHost> _hosts = [];
+    private readonly LogLines _log = new();
     private RedisServer _redis = null!;
     private RecordingTarget _target = null!;
 
@@ -50,6 +52,7 @@ public sealed class ReplicaTests : IAsyncLifetime
         await _target.DisposeAsync();
         await _redis.DisposeAsync();
         _shop.Dispose();
+        _log.Dispose();
     }
 
     [Theory]
@@ -127,6 +130,7 @@ public sealed class ReplicaTests : IAsyncLifetime
         Assert.All(await Task.WhenAll(runs.Select(run => run.Completion)), result => Assert.Equal(ExitCode.Passed, result.ExitCode));
         Assert.Equal(runs[0].Id, (await (await StartRunnerAsync()).StartAsync(request, Ct)).Id);
         Assert.Equal((3, 0), (_target.Requests.Count, (await replicas[0].GetSwarmAsync(Ct)).WantedDrones));
+        Assert.DoesNotContain(_log.All, line => line.Contains("start a new run", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -176,6 +180,7 @@ public sealed class ReplicaTests : IAsyncLifetime
     private async Task<IHost> StartHostAsync(Func<HostApplicationBuilder, OrcaBuilder> addRole)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
+        builder.Logging.AddProvider(_log);
         addRole(builder).UseRedis(redis => redis.Endpoints.Add(_redis.Endpoint)).Services.Configure<OrcaOptions>(options =>
         {
             options.NuGetConfigRoot = _shop.Folder;

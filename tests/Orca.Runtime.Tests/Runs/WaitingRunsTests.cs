@@ -46,6 +46,22 @@ public sealed class WaitingRunsTests
     }
 
     [Fact]
+    public async Task Run_SwarmIsTooSmallAndBusy_BlamesNoOtherRun()
+    {
+        var swarm = new DrivenSwarm();
+        swarm.AddDrones(2);
+        _ = swarm.Lead(DrivenSwarm.Plan(2, rate: 1, seconds: 60));
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(1));
+
+        var newer = swarm.Lead(DrivenSwarm.Plan(5) with { JoinTimeout = TimeSpan.FromSeconds(20) }, id: "run-2").Result;
+        var report = (await swarm.World.RunAsync(newer, TimeSpan.FromMinutes(1))).Report!;
+
+        Assert.Equal(
+            "0 of 5 drones joined within 20 s; none declined. Even with its busy drones, the swarm needs 3 more that can run this test.",
+            report.Sentence.Text);
+    }
+
+    [Fact]
     public async Task Drone_OlderRunLacksIt_MovesAndComesBack()
     {
         var swarm = new DrivenSwarm();
