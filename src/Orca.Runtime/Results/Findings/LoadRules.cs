@@ -72,7 +72,8 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
         {
             Limit = LimitOwner.Test,
             Fault = "The queue's consumers never returned",
-            Advice = new("listen-with-poll", "Use user.ListenAsync(poll, ct) instead of a loop, and let the poll end when its token is canceled."),
+            Advice = new(
+                "listen-with-poll", "Use user.ListenAsync(poll, ct) instead of a loop, and let the poll end when its token is canceled."),
         },
         Rule.NoneFinished => WordNoneFinished(),
         Rule.ArrivalsMissing => WordMissingArrivals(),

@@ -20,7 +20,7 @@ internal static class RequestText
         return [.. endpoints.OrderByDescending(endpoint => GetRankingTime(endpoint, endpoints.Count).Value)];
     }
 
-    /// <summary>Returns the percentile that ranks an endpoint. Of many with few requests, a single stall would choose the top p95.</summary>
+    /// <summary>Returns the percentile that ranks an endpoint. Of many with few requests, one stall would choose the top p95.</summary>
     public static (int Percentile, double? Value) GetRankingTime(EndpointStatistics endpoint, int endpoints) =>
         endpoints > 10 && endpoint.Times is { Count: < 100 } few ? (50, few.P50) : (95, endpoint.Times?.P95);
 
