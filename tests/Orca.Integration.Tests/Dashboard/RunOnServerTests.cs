@@ -23,7 +23,7 @@ public sealed class RunOnServerTests : DashboardSetting
 
         await using var client = Run("--scenario", "visit", "--users", "2", "-n", "7", "--threshold", "count > 7", "-t", $"{Target}shop/");
 
-        Assert.True(await client.ExitAsync() == ExitCode.Failed, client.Output);
+        await AssertExitsAsync(client, ExitCode.Failed);
         var report = ReadOnlyReport("of-build");
         Assert.Equal((7, 7), (report.Totals.Ok, (await Nginx.StopAsync()).Length));
         Assert.Equal(("abc", $"{Target}shop/"), (report.Tags["commit"], $"{report.Target}"));
@@ -48,7 +48,7 @@ public sealed class RunOnServerTests : DashboardSetting
         await UntilAsync(client, "takes over the run");
         Signals.Send(client.Id, Interrupt);
 
-        Assert.True(await client.ExitAsync() == ExitCode.Interrupted, client.Output);
+        await AssertExitsAsync(client, ExitCode.Interrupted);
         var report = ReadOnlyReport("of-build");
         Assert.Equal((Verdict.Aborted, (await Nginx.StopAsync()).LongLength), (report.Verdict, report.Totals.Ok));
     }
@@ -63,7 +63,7 @@ public sealed class RunOnServerTests : DashboardSetting
         await UntilAsync(client, "drop+miss");
         Signals.Send(client.Id, Signals.Terminate);
 
-        Assert.True(await client.ExitAsync() == ExitCode.Aborted, client.Output);
+        await AssertExitsAsync(client, ExitCode.Aborted);
     }
 
     [Theory]
@@ -83,6 +83,12 @@ public sealed class RunOnServerTests : DashboardSetting
 
         Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.ServiceUnavailable), (swarm.StatusCode, response.StatusCode));
         Assert.NotNull(response.Headers.RetryAfter);
+    }
+
+    private static async Task AssertExitsAsync(RunningOrca orca, int expected)
+    {
+        var code = await orca.ExitAsync();
+        Assert.True(code == expected, $"The exit code is {code}, not {expected}.\n{orca.Output}");
     }
 
     private static async Task UntilAsync(RunningOrca orca, string text)

@@ -11,6 +11,7 @@ internal sealed partial class RunningOrca : IAsyncDisposable
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly Process _process;
+    private readonly Task<int> _exit;
     private readonly ConcurrentQueue<string> _lines = [];
     private readonly TaskCompletionSource<string> _address = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -23,6 +24,7 @@ internal sealed partial class RunningOrca : IAsyncDisposable
         _process.ErrorDataReceived += Take;
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
+        _exit = ReadExitCodeAsync();
     }
 
     /// <summary>Gets the tool that was built with the tests.</summary>
@@ -35,15 +37,11 @@ internal sealed partial class RunningOrca : IAsyncDisposable
     /// <summary>Waits for the address of the dashboard or of the live page.</summary>
     public async Task<string> GetAddressAsync()
     {
-        await Task.WhenAny(_address.Task, _process.WaitForExitAsync()).WaitAsync(Timeout);
+        await Task.WhenAny(_address.Task, _exit).WaitAsync(Timeout);
         return _address.Task.IsCompleted ? await _address.Task : throw new InvalidOperationException($"Orca ended without an address:\n{Output}");
     }
 
-    public async Task<int> ExitAsync(TimeSpan? timeout = null)
-    {
-        await _process.WaitForExitAsync().WaitAsync(timeout ?? Timeout);
-        return _process.ExitCode;
-    }
+    public Task<int> ExitAsync(TimeSpan? timeout = null) => _exit.WaitAsync(timeout ?? Timeout);
 
     public Task KillAsync()
     {
@@ -59,6 +57,13 @@ internal sealed partial class RunningOrca : IAsyncDisposable
 
     [GeneratedRegex(@"(?<=^(Live|Dashboard): )\S+")]
     private static partial Regex Address();
+
+    // A Process isn't thread-safe, and several callers can wait at once.
+    private async Task<int> ReadExitCodeAsync()
+    {
+        await _process.WaitForExitAsync();
+        return _process.ExitCode;
+    }
 
     private void Take(object sender, DataReceivedEventArgs line)
     {
