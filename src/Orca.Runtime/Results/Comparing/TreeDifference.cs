@@ -24,7 +24,7 @@ internal sealed record TreeDifference(IReadOnlyList<string> Code, IReadOnlyList<
             + "For a file that has only rows and no schema, write its absolute path, so that both use your copy.";
 
     private string? AboutDatabases =>
-        Databases is [] ? null : $"The baseline doesn't get your {Phrases.List(Databases)}, which git doesn't track.";
+        Databases is [] ? null : $"The baseline's checkout lacks your {Phrases.List(Databases)}, which git doesn't track.";
 
     /// <summary>Returns whether a path of git is in a folder of migrations.</summary>
     public static bool IsMigration(string path) => $"/{path}".Contains("/migrations/", StringComparison.OrdinalIgnoreCase);

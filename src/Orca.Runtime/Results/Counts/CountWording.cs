@@ -13,7 +13,7 @@ internal static partial class CountWording
     public const string NoSureRise = "No count of the new build shows a statistically significant increase.";
     public const string IfIntended = "If that is intended";
 
-    private const int MostChanges = 5;
+    private const int MostChanges = 25, MostOptions = 5;
 
     /// <summary>Such as <c>GET /orders went from 3 queries to 41. New: SELECT …, 20 times, in Orders.Load (Orders.cs:18).</c></summary>
     public static ComparedWork Describe(ComparedWork row, Sides<ImmutableArray<WorkItem>> items)
@@ -71,7 +71,7 @@ internal static partial class CountWording
         var effects = changed.GroupBy(row => (row.Name, row.Finding))
             .ToDictionary(same => same.First(), same => same.Skip(1).Where(row => CountKind.Of(row.Kind).Bound is not null).ToList());
         var causes = changed.Except(effects.SelectMany(pair => pair.Value))
-            .GroupBy(row => (row.Kind, row.Finding, row.Cause ?? new(row.Name, 0)));
+            .GroupBy(row => (row.Kind, row.Finding, row.Cause ?? new(row.Name, 0))).ToList();
         foreach (var same in causes.Take(MostChanges))
         {
             var first = same.First();
@@ -87,6 +87,11 @@ internal static partial class CountWording
                 yield return $"The same code also affects {Phrases.List(others)}.";
             }
         }
+
+        if (causes.Count > MostChanges)
+        {
+            yield return $"comparison.json describes {Figures.Count(causes.Count - MostChanges, "more change")}.";
+        }
     }
 
     /// <summary>Says how to accept the rises, or returns null if there is no rise.</summary>
@@ -98,8 +103,8 @@ internal static partial class CountWording
             return $"{IfIntended}, run the same command with --accept, and commit {file.Path}.";
         }
 
-        var rest = options.Count > MostChanges ? ", and the other values of toAccept in comparison.json" : "";
-        return options is [] ? null : $"{IfIntended}, run the new build with {string.Join(' ', options.Take(MostChanges))}{rest}.";
+        var rest = options.Count > MostOptions ? ", and the other values of toAccept in comparison.json" : "";
+        return options is [] ? null : $"{IfIntended}, run the new build with {string.Join(' ', options.Take(MostOptions))}{rest}.";
     }
 
     /// <summary>Says that the queries outside requests have at least doubled, or returns null. They also grow with a run's time.</summary>

@@ -32,6 +32,22 @@ public sealed class CountSummaryTests
     });
 
     [Theory]
+    [InlineData(8, 8, null)]
+    [InlineData(27, 25, "comparison.json describes 2 more changes.")]
+    public void Answer_EachEndpointHasAnotherCause_DescribesThemOrCountsTheRest(int count, int described, string? rest)
+    {
+        EndpointWork[] Endpoints(int queries) => [.. Enumerable.Range(0, count).Select(index => Usual(queries, index) with
+        {
+            Queries = Usual(queries, index).Queries! with { Items = [new($"SELECT {index}", queries)] },
+        })];
+
+        var evidence = Compare(Endpoints(3), Endpoints(20)).Evidence;
+
+        Assert.Equal(described, evidence.Count(line => line.Contains(" went from 3 queries to 20.", StringComparison.Ordinal)));
+        Assert.Equal(rest, evidence.SingleOrDefault(line => line.StartsWith("comparison.json", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData(1, false)]
     [InlineData(10, true)]
     public void Answer_EndpointsWithOneRequest_WarnsOnlyOfMany(int count, bool warns)
