@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Orca.Execution.Http;
 using Orca.Pages.Failures;
 using Orca.Pages.Forms;
 using Orca.Pages.Html;
@@ -87,7 +88,9 @@ internal sealed partial class Tab(VirtualUser user)
     private void NoteLogin(Navigation first)
     {
         var opensPage = first is { Body: null, IsCall: false } or { IsBoosted: true };
-        if (opensPage && Page.Outline.HasPassword && WasSentToLogin(first.Address, Page))
+
+        // A password field alone could be a box in the header of any page.
+        if (opensPage && Page.Outline.HasPassword && LoginAddresses.WasSentToLogin(first.Address, Page.Address, isPathEnough: true))
         {
             user.PageMeter.SentToLogin(Page.Address);
         }
@@ -232,7 +235,7 @@ internal sealed partial class Tab(VirtualUser user)
         }
 
         if (navigation is { IsCall: true, IsBoosted: false } && response.Outline.HasPassword
-            && WasSentToLogin(navigation.Address, response, navigation.Update is null))
+            && LoginAddresses.WasSentToLogin(navigation.Address, response.Address, isPathEnough: navigation.Update is null))
         {
             throw new PageException($"The call ended on the log-in page {response.Place}.") { IsAtLogin = true };
         }
@@ -253,18 +256,6 @@ internal sealed partial class Tab(VirtualUser user)
             : null;
     }
 
-    // A password field alone could be a box in the header of any page. A form may lead to the log-in on purpose, so its path isn't enough.
-    private static bool WasSentToLogin(Uri requested, PageSource page, bool isPathEnough = true)
-    {
-        var (from, to) = (requested.AbsolutePath, page.Address.AbsolutePath);
-        var leadsBack = Uri.UnescapeDataString(page.Address.Query).Contains("=" + from, StringComparison.Ordinal);
-        return from != to && !SessionPath().IsMatch(from) && (leadsBack || (isPathEnough && SessionPath().IsMatch(to)));
-    }
-
     [GeneratedRegex(@"^\s*([0-9]{1,9})(?:\.[0-9]*)?(?:$|[\s;,]+(?:url\s*=)?(.*))", RegexOptions.IgnoreCase)]
     private static partial Regex RefreshContent();
-
-    [GeneratedRegex(@"(\b|_)((log|sign)[-_]?(in|on|out|off)|auth|authorize|sso)\b",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex SessionPath();
 }

@@ -43,6 +43,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     private string? _ownCookies;
     private CancellationToken _ct;
     private int _redirects;
+    private (Uri Address, bool IsGet) _beforeRedirects;
     private bool _isDirect;
     private bool _hasResent;
 
@@ -303,9 +304,11 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         if (to is null || isEndless)
         {
             Charsets.MakeReadable(response.Content, _meter.ContentType);
+            NoteLoginPage(request, response);
             return false;
         }
 
+        _beforeRedirects = _redirects == 0 ? (request.RequestUri!, request.Method == HttpMethod.Get) : _beforeRedirects;
         response.Dispose();
         _scenario.CheckAddress(to);
         _ownCookies = Origins.AreSame(request.RequestUri!, to) ? _ownCookies : null;
@@ -315,6 +318,21 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         (request as UserRequest)?.OnRedirect?.Invoke((UserRequest)request);
         _redirects++;
         return true;
+    }
+
+    private void NoteLoginPage(HttpRequestMessage request, HttpResponseMessage response)
+    {
+        // Orca.Pages watches its own redirects, and also reads the page.
+        if (_redirects == 0 || !response.IsSuccessStatusCode || request is UserRequest and ({ OnRedirect: { } } or { IsAsset: true }))
+        {
+            return;
+        }
+
+        var reached = request.RequestUri!;
+        if (LoginAddresses.IsOfSession(reached) && LoginAddresses.WasSentToLogin(_beforeRedirects.Address, reached, _beforeRedirects.IsGet))
+        {
+            http.Pages.RedirectedToLogin(reached);
+        }
     }
 
     private void Complete()

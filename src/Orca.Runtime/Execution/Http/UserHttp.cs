@@ -333,6 +333,7 @@ internal sealed partial class UserHttp : IDisposable
             (request.Version, request.VersionPolicy) = (Client.DefaultRequestVersion, Client.DefaultVersionPolicy);
         }
 
+        _pages?.NoteLoginAttempt(request);
         return (Interlocked.Exchange(ref _spare, null) ?? AddExchange()).SendAsync(request, step, endpoint, isDirect, ct);
     }
 

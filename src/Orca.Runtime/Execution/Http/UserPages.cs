@@ -13,6 +13,7 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
 
     private ImmutableArray<string> _secrets = [];
     private string? _traceState;
+    private volatile bool _isAtLogin;
 
     /// <summary>Gets the latest passwords. Each is also there with its field's name, because a short word alone isn't hidden.</summary>
     public ImmutableArray<string> Secrets => _secrets;
@@ -74,7 +75,24 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     public override void SentToLogin(Uri address)
     {
         using var secrets = http.Recent.HideInEndpoint();
-        user.Load.Recorder.Rare.SentToLogin(NameOf(address));
+        user.Load.Recorder.Rare.SentToLogin(PathOf(address));
+    }
+
+    /// <summary>Does the same for a request without a page, whose log-in is a later request.</summary>
+    public void RedirectedToLogin(Uri address)
+    {
+        _isAtLogin = true;
+        SentToLogin(address);
+    }
+
+    /// <summary>Counts a request as an attempt to log in, if it answers such a redirect.</summary>
+    public void NoteLoginAttempt(HttpRequestMessage request)
+    {
+        if (_isAtLogin && request.Content is not null && LoginAddresses.IsOfSession(request.RequestUri!))
+        {
+            _isAtLogin = false;
+            user.Load.Recorder.Rare.FilledPassword();
+        }
     }
 
     public override void RepeatedCall(string stepName)
@@ -132,6 +150,8 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     public override void SentAsRecorded(string value) => user.NoteRecorded(value);
 
     public void AssetMissing(Uri address, int status) => user.Load.Recorder.Rare.AssetMissing(NameOf(address), status);
+
+    private string PathOf(Uri address) => EndpointTable.Name("", address, user.Load.Http.Target).TrimStart();
 
     /// <summary>To a diagnosis, an action is a request whose endpoint is the name of its step.</summary>
     private sealed class TracedAction : ActionTrace

@@ -22,7 +22,7 @@ internal static class PageRules
         {
             Scenario = scenario.Item.Name,
             Subject = pages.LoginPage,
-            Advice = new("log-in", "The metrics are those of that page. Log in first, and check the result with EnsureText."),
+            Advice = new("log-in", "The metrics are those of that page. Log in first, and check that the log-in has worked."),
         };
 
     public static IEnumerable<RunFinding> StepsShouldSeeTheirLastRender(RunOutcome run) =>
