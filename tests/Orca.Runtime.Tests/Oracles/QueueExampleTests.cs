@@ -320,6 +320,17 @@ public sealed class QueueExampleTests
         }
     }
 
+    [Fact]
+    public void Consumers_OneOfThreeHangsInItsPoll_GetAWarning()
+    {
+        var report = new QueueRun(new()) { Listen = (user, ct) => user.ListenAsync(token => PollAsync(user, token), ct) }.Run();
+
+        Assert.Equal((Verdict.Passed, "consumers-hung", 1), (report.Verdict, report.Sentence.Code, report.Totals.Interrupted));
+
+        static ValueTask PollAsync(VirtualUser user, CancellationToken ct) =>
+            new(user.Id == 0 ? new TaskCompletionSource().Task : Task.Delay(TimeSpan.FromSeconds(0.1), user.Context.Clock, ct));
+    }
+
     private static SimulatedQueue Having(Fate fate, int from, int to) =>
         new() { Fates = number => number >= from && number < to ? fate : Fate.Delivered };
 }

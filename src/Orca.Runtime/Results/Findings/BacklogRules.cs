@@ -62,7 +62,8 @@ internal sealed record GrownBacklog(double Finished, double Asked, bool NamesSce
         + $"{(NamesScenario ? $" by '{Scenario}'" : "")}."
         + (IsOpaque ? " Orca can't see whether its steps spent their time in the target or in the test's own code." : "");
 
-    public override bool YieldsTo(RunFinding earlier) => earlier is StuckWork;
+    public override bool YieldsTo(RunFinding earlier) =>
+        earlier is StuckWork || (earlier is DroppedArrivals { UsualTime: not null } && earlier.Scenario == Scenario);
 }
 
 internal sealed record PossibleBacklog(double InTime, double Reported, bool NamesScenario)

@@ -61,6 +61,7 @@ internal static class FindingRules
         .. StreamRules.StampsMustGoOnArriving(run, judged),
         .. QueueRules.MessagesMustArrive(run, judged),
         .. QueueRules.ConsumersShouldNotMultiply(run),
+        .. QueueRules.ConsumersShouldReturn(run),
         .. LoadRules.LoadMustBeDone(run, judged),
         .. LoadRules.SomethingMustBeMeasured(run, judged),
         .. ThresholdRules.ThresholdsMustHold(run, judged),

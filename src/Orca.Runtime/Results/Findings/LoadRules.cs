@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Measurement;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Results.Facts;
 using Orca.Results.Text;
 using Orca.Results.Verdicts;
@@ -66,14 +67,13 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
 
     private RunFinding? Word(Rule rule) => rule switch
     {
-        Rule.ArrivalsDropped => NameDisposal(WordDropped()),
+        Rule.ArrivalsDropped => NameDisposal(NameLowMaxUsers(WordDropped())),
         Rule.IterationsUnfinished => NameDisposal(WordUnfinished()),
         Rule.NoneFinished when QueueRules.Consumes(run, scenario) => WordNoneFinished() with
         {
             Limit = LimitOwner.Test,
             Fault = "The queue's consumers never returned",
-            Advice = new(
-                "listen-with-poll", "Use user.ListenAsync(poll, ct) instead of a loop, and let the poll end when its token is canceled."),
+            Advice = QueueRules.ListenWithPoll,
         },
         Rule.NoneFinished => WordNoneFinished(),
         Rule.ArrivalsMissing => WordMissingArrivals(),
@@ -88,6 +88,29 @@ internal sealed class LoadRules(RunOutcome run, int scenario)
     private Shortfall NameDisposal(Shortfall finding) => finding.Limit == LimitOwner.Test && DisposalRules.IsSlow(_work)
         ? finding with { Fault = DisposalRules.Describe(_work), Advice = DisposalRules.SpeedUp }
         : finding;
+
+    // If even the fastest iteration needs more users than the author allows, no queue in the target is needed to explain the drops.
+    private DroppedArrivals NameLowMaxUsers(DroppedArrivals finding)
+    {
+        var plan = run.Plan.Scenarios[scenario];
+        var rate = finding.Due / run.Judged.GetSpan(plan.Name).TotalSeconds;
+        var isLowered = finding.Users < ScenarioReader.DefaultMaxUsers(plan.Load);
+        if (finding.Limit == LimitOwner.Test || !isLowered || rate * _work.ResponseOk.Min / 1e9 <= finding.Users)
+        {
+            return finding;
+        }
+
+        var needed = (long)Math.Ceiling(rate * _work.ResponseOk.Mean / 1e9);
+        return finding with
+        {
+            UsualTime = _work.ResponseOk.Mean / 1e6,
+            Advice = finding.Advice! with
+            {
+                Text = $"Raise 'maxUsers' above {Figures.Count(needed)}, or make the iterations faster.",
+                WithoutCode = $"Raise scenarios.{plan.Name}.maxUsers above {Figures.Count(needed)}, or make the target faster.",
+            },
+        };
+    }
 
     private DroppedArrivals WordDropped()
     {
@@ -204,6 +227,9 @@ internal abstract record Shortfall(string Code) : RunFinding(Code, Severity.Fail
 
 internal sealed record DroppedArrivals(long Dropped, long Due, int Users) : Shortfall("arrivals-dropped")
 {
+    /// <summary>Gets the mean milliseconds of an iteration, if <c>maxUsers</c> is too low even for the fastest one.</summary>
+    public double? UsualTime { get; init; }
+
     public override (string, double?)[] Values => [("dropped", Dropped), ("arrivals", Due), ("users", Users)];
 
     protected override string What =>
@@ -211,6 +237,9 @@ internal sealed record DroppedArrivals(long Dropped, long Due, int Users) : Shor
         + (Users == 1 ? "its only user busy" : $"none of its {Figures.Count(Users)} users free");
 
     protected override string FaultOfTest => "The test has too few users for its think time";
+
+    protected override string FaultOfTarget =>
+        UsualTime is { } time ? $"The test allows too few users for iterations of {Figures.Time(time)}" : base.FaultOfTarget;
 
     public override (string Text, string? Effect) Word() => Limit == LimitOwner.Test ? (Describe(), Because?.Describe()) : base.Word();
 }

@@ -9,6 +9,9 @@ namespace Orca.Results.Findings;
 /// <summary>The rules about declared queues.</summary>
 internal static class QueueRules
 {
+    public static readonly Advice ListenWithPoll =
+        new("listen-with-poll", "Use user.ListenAsync(poll, ct) instead of a loop, and let the poll end when its token is canceled.");
+
     public static IEnumerable<RunFinding> MessagesMustArrive(RunOutcome run, Judgement judged) =>
         from queue in run.Judged.Queues
         let rule = Rules.FindBroken(run, queue)
@@ -26,6 +29,15 @@ internal static class QueueRules
             Scenario = name,
             Advice = new("fix-consumers", "Give the consumers a number of users, and only the senders a rate, in the test or with --set."),
         };
+
+    // If no consumer returns, the run fails, because no iteration has finished.
+    public static IEnumerable<RunFinding> ConsumersShouldReturn(RunOutcome run) =>
+        from scenario in run.Plan.Scenarios.Index()
+        let work = run.Totals.Measured[scenario.Index]
+        where work is { Interrupted: > 0, Finished: > 0, Listening: not null } && Consumes(run, scenario.Index) && !run.EndedEarly
+        let name = scenario.Item.Name
+        let text = $"{Figures.Count(work.Interrupted, "consumer")} of '{name}' never returned, and may have hung during the load."
+        select new PlainFinding("consumers-hung", Severity.Warning, text) { Scenario = name, Advice = ListenWithPoll };
 
     public static bool Consumes(RunOutcome run, int scenario) =>
         run.Judged.Queues.Exists(queue => queue.Account.Groups.Contains(scenario));

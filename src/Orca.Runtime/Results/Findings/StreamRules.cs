@@ -63,7 +63,7 @@ internal sealed record StoppedMessages(SilentListeners Users)
         [("listeners", Users.Count), ("silent", Users.Counted), ("since", Users.Since.TotalMilliseconds)];
 
     public override string Describe() => Users.GotNothing
-        ? $"{Figures.Count(Users.Count, "user")} of '{Scenario}' listened, and received no message."
+        ? $"{Figures.Count(Users.Count, "user")} of '{Scenario}' listened, and received no message during the load."
         : $"The messages stopped at {Figures.Clock(Users.Since)}: {Figures.Count(Users.Silent)} of "
             + $"{Figures.Count(Users.Count, "listener")} of '{Scenario}' received none after that.";
 }
