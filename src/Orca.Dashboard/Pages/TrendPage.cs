@@ -144,7 +144,7 @@ internal sealed class TrendPage(Visit visit, List<TestVariant> variants, TestHis
 
         if (charts.Exists(chart => chart.Limits is not null))
         {
-            page.Add($"<br><span class=\"is-bad\">■</span> The threshold failed. The dotted line is its limit.");
+            page.Add($"<br><span class=\"is-bad\">■</span> A square marks a failed threshold. The dotted line is its limit.");
         }
 
         if (charts.Exists(chart => chart is { Limits: null, Failed: [_, ..] }))
