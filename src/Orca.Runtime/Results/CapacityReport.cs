@@ -111,6 +111,9 @@ public sealed record CapacityTrial(TrialKind Kind, decimal Rate)
     /// <summary>Gets the sentence which says that the machine was saturated, if it was.</summary>
     internal string? Saturation { get; init; }
 
+    /// <summary>Gets the sentence that names the slowest of several endpoints, if a limit on a time has failed.</summary>
+    internal string? Slowest { get; init; }
+
     /// <summary>Gets whose limit the trial met, if no further trial can get past it.</summary>
     internal CapacityLimit? MetLimit { get; init; }
 }

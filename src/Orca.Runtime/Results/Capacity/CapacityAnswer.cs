@@ -32,7 +32,9 @@ internal sealed class CapacityAnswer(CapacityReport report, TrialRules rules) : 
 
     public override IReadOnlyList<string> Notes => report.Diagnosis switch
     {
-        null => [],
+        null => report.Trials.LastOrDefault(trial => trial.Rate == report.FailedRate) is { Slowest: { } slowest } failed
+            ? [$"At {Figures.Rate((double)failed.Rate)}, {slowest}"]
+            : [],
         { Causes.IsEmpty: false } => DiagnosisText.Leads(report.Diagnosis, $"Cause at {DiagnosedRate}"),
         var silent => [$"At {DiagnosedRate}: {silent.Note}", .. silent.Gaps, .. silent.Unseen],
     };

@@ -105,6 +105,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             RunId = report.RunId,
             Diagnosis = report.Diagnosis is { Traces: not null } watched ? watched : null,
             Saturation = report.Remarks.FirstOrDefault(remark => remark.Code == "machine-full")?.Text,
+            Slowest = NameSlowest(report),
         };
         if (!report.LoadChanges.IsEmpty)
         {
@@ -130,6 +131,15 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
                 _ => reason?.Text,
             },
         };
+    }
+
+    private string? NameSlowest(RunReport report)
+    {
+        var endpoints = report.Scenarios[0].Measured.Endpoints;
+        var hasFailedTime = report.Thresholds.Any(limit => limit is { Passed: false, Unit: "ms" });
+        return Queue is null && endpoints.Length > 1 && hasFailedTime
+            ? RequestText.Slowest(endpoints, "p95", endpoint => endpoint.Times?.P95)
+            : null;
     }
 
     private static string? ChooseQueue(RunPlan plan, List<Threshold> conditions) =>

@@ -45,6 +45,27 @@ public sealed class CapacityAnswerTests
         Assert.All([answer.ToHtml(), answer.ToJson()], text => Assert.Contains("The lock was slow", text, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(900, "At 20/s, GET /orders was the slowest endpoint, with a p95 of 900 ms; 100% of its time was waiting for the response.")]
+    [InlineData(90, null)]
+    public void Answer_WithoutADiagnosis_NamesTheSlowestEndpointOfTheFailedTime(double p95, string? expected)
+    {
+        EndpointStatistics Endpoint(string name, double time) => new() { Name = name, Http = new(), Times = new() { P95 = time } };
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 20, 1)) with
+        {
+            Thresholds = [Thresholds.That("shop p95 < 500ms", Thresholds.Percentile(95), "<", 500)],
+        });
+        run.Drones[0].Iterate(20, p95);
+        run.Report(1);
+        var ran = run.Finish(1);
+        var work = ran.Scenarios[0].Measured with { Endpoints = [Endpoint("GET /", 5), Endpoint("GET /orders", p95)] };
+        TrialRules rules = new(FakeRun.Open("shop", 20, 1), []);
+
+        var trial = rules.Judge(new(TrialKind.Search, 20), ran with { Scenarios = [ran.Scenarios[0] with { Measured = work }] });
+
+        Assert.Equal(expected, new CapacityAnswer(new() { FailedRate = 20, Trials = [trial] }, rules).Summary.Causes.SingleOrDefault());
+    }
+
     private static CapacityTrial Trial(TrialKind kind, decimal rate, double p99) =>
         new(kind, rate) { P99 = p99, Verdict = p99 < 500 ? Verdict.Passed : Verdict.Failed };
 }
