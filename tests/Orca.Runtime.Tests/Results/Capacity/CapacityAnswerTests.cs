@@ -50,7 +50,7 @@ public sealed class CapacityAnswerTests
     [InlineData(90, null)]
     public void Answer_WithoutADiagnosis_NamesTheSlowestEndpointOfTheFailedTime(double p95, string? expected)
     {
-        EndpointStatistics Endpoint(string name, double time) => new() { Name = name, Http = new(), Times = new() { P95 = time } };
+        EndpointStatistics Endpoint(string name, double time) => new() { Name = name, Http = new() { Total = new() { P95 = time } } };
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 20, 1)) with
         {
             Thresholds = [Thresholds.That("shop p95 < 500ms", Thresholds.Percentile(95), "<", 500)],
