@@ -31,5 +31,6 @@ public sealed class LoginRedirectTests
         Assert.Equal(5, site.Log.Count(received => received is { Method: "GET" } && received.Target == location));
         Assert.Equal(warns, sentence.IsWarning);
         Assert.Equal(warns, sentence.Text.Contains($"'visit' was sent to the log-in page {reached} 5 times, and never filled it."));
+        Assert.Equal(warns, sentence.ToString().Contains($"The redirects came from {request}."));
     }
 }

@@ -196,8 +196,7 @@ internal sealed class FailedWork
     // If all that the test asked for was rejected after a redirect, that is more than half.
     private long Redirected(long rejected)
     {
-        var redirects = Work.Requests.SelectMany(http => http.Statuses).Where(status => status.Key is 301 or 302 or 303 or 307 or 308)
-            .Sum(status => status.Value);
+        var redirects = Work.Requests.Sum(http => http.CountRedirects());
         return redirects + rejected >= RequestsOfLoad && redirects <= 3 * rejected ? redirects : 0;
     }
 

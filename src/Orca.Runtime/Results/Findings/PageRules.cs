@@ -18,8 +18,10 @@ internal static class PageRules
         from scenario in run.Plan.Scenarios.Index()
         let pages = run.Totals.Measured[scenario.Index].Pages
         where pages is not null && pages.SentToLogin >= UsualPerLogin * (pages.FilledPasswords + 1)
+        let redirecting = run.Totals.Measured[scenario.Index].Endpoints.Where(endpoint => endpoint.Value.Http.CountRedirects() > 0).ToList()
         select new IgnoredLogin(pages.SentToLogin, pages.FilledPasswords)
         {
+            From = redirecting is [var only] ? only.Key : null,
             Scenario = scenario.Item.Name,
             Subject = pages.LoginPage,
             Advice = new("log-in", "The metrics are those of that page. Log in first, and check that the log-in has worked."),
@@ -85,7 +87,12 @@ internal static class PageRules
 
 internal sealed record IgnoredLogin(long Sent, long Filled) : RunFinding("login-ignored", Severity.Warning)
 {
+    /// <summary>Gets the only endpoint that redirects, or null.</summary>
+    public string? From { get; init; }
+
     public override (string, double?)[] Values => [("sent", Sent), ("filled", Filled)];
+
+    public override (string Text, string? Effect) Word() => (Describe(), From is null ? null : $"The redirects came from {From}.");
 
     public override string Describe() => $"'{Scenario}' was sent to the log-in page {Subject} {Figures.Count(Sent, "time")}, and "
         + (Filled == 0 ? "never filled it." : $"filled it only {Figures.Count(Filled, "time")}.");
