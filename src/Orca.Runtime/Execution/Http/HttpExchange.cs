@@ -328,8 +328,8 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             return;
         }
 
-        var reached = request.RequestUri!;
-        if (LoginAddresses.IsOfSession(reached) && LoginAddresses.WasSentToLogin(_beforeRedirects.Address, reached, _beforeRedirects.IsGet))
+        var (first, reached) = (_beforeRedirects, request.RequestUri!);
+        if (LoginAddresses.IsOfSession(reached) && LoginAddresses.WasSentToLogin(first.Address, reached, isPathEnough: first.IsGet))
         {
             http.Pages.RedirectedToLogin(reached);
         }

@@ -16,9 +16,10 @@ internal static class PageRules
 
     public static IEnumerable<RunFinding> UsersShouldLogIn(RunOutcome run) =>
         from scenario in run.Plan.Scenarios.Index()
-        let pages = run.Totals.Measured[scenario.Index].Pages
+        let work = run.Totals.Measured[scenario.Index]
+        let pages = work.Pages
         where pages is not null && pages.SentToLogin >= UsualPerLogin * (pages.FilledPasswords + 1)
-        let redirecting = run.Totals.Measured[scenario.Index].Endpoints.Where(endpoint => endpoint.Value.Http.CountRedirects() > 0).ToList()
+        let redirecting = work.Endpoints.Where(endpoint => endpoint.Value.Http.CountRedirects() > 0).ToList()
         select new IgnoredLogin(pages.SentToLogin, pages.FilledPasswords)
         {
             From = redirecting is [var only] ? only.Key : null,

@@ -46,7 +46,8 @@ public sealed class CapacityAnswerTests
     }
 
     [Theory]
-    [InlineData(900, "At 20/s, GET /orders was the slowest endpoint, with a p95 of 900 ms; 100% of its time was waiting for the response.")]
+    [InlineData(
+        900, "At 20/s, GET /orders was the slowest endpoint, with a p95 of 900 ms; 100% of its time was waiting for the response.")]
     [InlineData(90, null)]
     public void Answer_WithoutADiagnosis_NamesTheSlowestEndpointOfTheFailedTime(double p95, string? expected)
     {
