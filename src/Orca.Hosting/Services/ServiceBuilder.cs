@@ -63,7 +63,10 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
     {
         if (!project.IsSource)
         {
-            return new Problem($"Orca can't build '{revision}' from a built program.") { Advice = "Give --service its project." };
+            return new Problem($"Orca can't build '{revision}' from a built program or a script.")
+            {
+                Advice = "Give --service its project. Or start the baseline yourself, and give --against its URL.",
+            };
         }
 
         if (!(await GitRepository.FindAsync(project.Folder, ct).ConfigureAwait(false)).TryGet(out var git, out var problems)
