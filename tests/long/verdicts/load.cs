@@ -16,7 +16,7 @@ _ = job switch
     "closed" => test.Scenario("shop", Load.Users(5).For(seconds: 8), VisitAsync).Pace("shop", TimeSpan.FromMilliseconds(250)),
     "editors" => test.Scenario("admin", Load.Users(6).For(seconds: 4), LogInAsync, (user, _, ct) => ListGroupsAsync(user, ct))
         .Pace("admin", TimeSpan.FromMilliseconds(500)),
-    "visitors" => test.Scenario("admin", Load.Rate(6).For(seconds: 4), async (user, ct) =>
+    "visitors" => test.Scenario("admin", Load.Rate(6).For(seconds: 12), async (user, ct) =>
     {
         await LogInAsync(user, ct);
         await ListGroupsAsync(user, ct);
