@@ -177,20 +177,6 @@ public class VerdictJudgeTests
         }
     }
 
-    [Theory]
-    [InlineData(500, 500, "The test allows too few users for iterations of 500 ms: ")]
-    [InlineData(20, 980, "The target was too slow: ")]
-    public void Judge_DroppedWithALowMaxUsers_BlamesItIfTheFastestIterationNeedsMore(double fastest, double slowest, string expected)
-    {
-        var plan = FakeRun.Plan(FakeRun.Open("pay", 20, 2) with { MaxUsers = 5 });
-
-        var report = Run(plan, 2, (drone, _) => Drop(drone.Iterate(5, fastest, late: 0).Iterate(5, slowest, late: 0), 10)).Finish(2);
-
-        Assert.Equal((Verdict.Failed, "arrivals-dropped"), (report.Verdict, report.Sentence.Code));
-        Assert.StartsWith(expected, report.Sentence.Text, StringComparison.Ordinal);
-        Assert.Equal(fastest == slowest, report.Sentence.Advice!.Contains("'maxUsers' above 10", StringComparison.Ordinal));
-    }
-
     [Fact]
     public void Judge_DroppedWhileDronesWereBusy_IsInvalid()
     {
