@@ -1,4 +1,5 @@
 #:sdk Orca.Sdk@2.7.0
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 // The jobs that tests/long/verdicts/run runs. Both kinds of load on the shop ask for 20 requests a second.
@@ -31,7 +32,14 @@ if (fault == "teardown")
 
 await test.RunAsync();
 
-async Task VisitAsync(VirtualUser user, CancellationToken ct) => await user.StepAsync("home", ct => user.Http.GetStringAsync(page, ct));
+async Task VisitAsync(VirtualUser user, CancellationToken ct)
+{
+    await user.StepAsync("home", ct => user.Http.GetStringAsync(page, ct));
+    if (fault == "stall" && user.Iteration == 80)
+    {
+        Process.Start("sh", ["-c", "kill -STOP $PPID; sleep 0.7; kill -CONT $PPID"]).Dispose();
+    }
+}
 
 static async Task ListGroupsAsync(VirtualUser user, CancellationToken ct) =>
     await user.StepAsync("groups", ct => user.Http.GetStringAsync("/admin/auth/group/", ct));

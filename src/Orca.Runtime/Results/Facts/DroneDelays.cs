@@ -52,6 +52,24 @@ internal sealed class DroneDelays
     /// <summary>Whether the drones started the arrivals of a scenario on time, ran its code without delay, and sent its requests at once. The p99 of each delay must be within the plan's limits.</summary>
     public bool KeptUp(ScenarioMeasurement work) => !IsOver(_schedulingDelay.Value, work) && !IsOver(work.Lateness, work) && !IsOver(MergeWaits(work), work);
 
+    /// <summary>Whether the users would have sufficed if their arrivals had started on time.</summary>
+    /// <remarks>
+    /// After a stall, all arrivals that came due in it need a user at once. The few that get one are too few to show in a p99.
+    /// </remarks>
+    /// <param name="work">The work of one scenario.</param>
+    /// <param name="turn">The nanoseconds after which each user is needed again.</param>
+    public bool StallsExplainDrops(ScenarioMeasurement work, double turn)
+    {
+        var (late, service) = (work.Lateness, work.ServiceOk.Plus(work.ServiceFailed));
+        if (work.Dropped == 0 || service.Count == 0 || late.Max <= DelayLimit(work))
+        {
+            return false;
+        }
+
+        var lostTurns = late.Count * late.Mean / turn;
+        return service.Mean < turn && service.Mean + late.Max >= turn && 2 * lostTurns >= work.Dropped;
+    }
+
     /// <summary>Whether the drones' processors were full, and so far behind that their requests can have waited there for good.</summary>
     public bool WereSwamped(ScenarioMeasurement work) =>
         _members.Any(member => member.BusiestShare >= BusyMachine || member.Newest!.Health.MachineShare >= BusyMachine)

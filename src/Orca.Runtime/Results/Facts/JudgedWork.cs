@@ -210,7 +210,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
 
         var index = IndexOf(scenario);
         var (load, set) = (GetLoad(index), work.Measured[index]);
-        var arrivals = Math.Max(0, load.ArrivalsUnaccounted) + load.Missed + (delays.LostDrone || !delays.KeptUp(set) ? load.Dropped : 0);
+        var arrivals = Math.Max(0, load.ArrivalsUnaccounted) + load.Missed + (MayHaveDropped(scenario) ? load.Dropped : 0);
         var iterations = delays.LostDrone || Uncut is not null ? load.IterationsPlanned - load.IterationsFinished ?? 0 : 0;
         var share = load.UserTimePlanned > TimeSpan.Zero ? Math.Min(load.UserTime / load.UserTimePlanned, 1) * (1 - delays.Slowdown(set)) : 1;
         return arrivals + iterations + (share > 0 ? (set.Started - load.ArrivalsStarted) * ((1 / share) - 1) : double.PositiveInfinity);
@@ -225,7 +225,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     {
         var (set, lost) = (FindScenario(scenario)!, (Uncut ?? this).LostArrivals(scenario));
         var notStarted = set.Dropped + set.Missed + lost;
-        var counted = ofTarget ? DroppedByTarget(set) : notStarted;
+        var counted = ofTarget ? DroppedByTarget(scenario) : notStarted;
         var interrupted = set.Interrupted - kind switch
         {
             Counted.Iterations => 0,
@@ -244,7 +244,19 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         return ofIterations + cut - (ofIterations * cut);
     }
 
-    private long DroppedByTarget(ScenarioMeasurement set) => delays.LostDrone || !delays.KeptUp(set) ? 0 : set.Dropped;
+    /// <summary>Returns whether the drones, and not the target, may be why arrivals were dropped.</summary>
+    public bool MayHaveDropped(string scenario) =>
+        delays.LostDrone || !delays.KeptUp(FindScenario(scenario)!) || IndexesOf(scenario).Any(DroppedAfterStalls);
+
+    /// <summary>Returns whether the drones' stalls explain most of a scenario's dropped arrivals.</summary>
+    public bool DroppedAfterStalls(int scenario)
+    {
+        var name = plan.Scenarios[scenario].Name;
+        var between = GetSpan(name) / Math.Max(1, (Part?.Whole ?? this).ArrivalsDue(name));
+        return delays.StallsExplainDrops(work.Measured[scenario], between.TotalNanoseconds * planned[scenario].MaxUsers);
+    }
+
+    private long DroppedByTarget(string scenario) => MayHaveDropped(scenario) ? 0 : FindScenario(scenario)!.Dropped;
 
     private TimeSpan GetSpan(string scenario, TimeSpan until) => Part?.Whole.GetSpan(scenario, until)
         ?? new LoadTimes(IndexesOf(scenario).SelectMany(index => GetMeasuredTimes(index, until).Periods)).Length;

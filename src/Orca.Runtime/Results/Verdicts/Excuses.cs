@@ -125,7 +125,7 @@ internal sealed class Excuses(RunOutcome run)
 
             // Whatever its value: only missed or lost arrivals make the percentile unknown, and not what the target held up.
             { Result.Unknown: true } => !ThresholdJudge.StaysUnknown(AsJudged(one), work, withoutThinking: false),
-            { Planned.Statistic.Kind: StatisticKind.Dropped } => work.Delays.LostDrone || !work.Delays.KeptUp(set),
+            { Planned.Statistic.Kind: StatisticKind.Dropped } => work.MayHaveDropped(one.Scenario),
             _ => IsLowAmount(one) && Holds(one, WithWholeLoad(one)),
         };
     }
@@ -143,6 +143,7 @@ internal sealed class Excuses(RunOutcome run)
         && 10 * run.Judged.Delays.EstimateDelay(new(StatisticKind.Max), isResponse: true, SetOf(one)) < run.Plan.Grace.TotalMilliseconds;
 
     private bool WereLate(int scenario) => run.Totals.Measured[scenario] is var work && (!run.Judged.Delays.KeptUp(work)
+        || run.Judged.DroppedAfterStalls(scenario)
         || work.Missed > run.Plan.Limits.NotStarted * run.Judged.ArrivalsDue(run.Plan.Scenarios[scenario].Name));
 
     private bool HoldsWithoutOwnDelay(Violation one) => one is { Planned.Operator: "<" or "<=", Result.Value: { } value }

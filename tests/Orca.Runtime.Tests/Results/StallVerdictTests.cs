@@ -1,0 +1,53 @@
+using Orca.Plans;
+using Orca.Results;
+
+namespace Orca.Tests.Results;
+
+/// <summary>Whose fault dropped arrivals are, if a drone stalls for a moment. At 20/s, each of five users is needed every 250 ms.</summary>
+public sealed class StallVerdictTests
+{
+    [Theory]
+    [InlineData(2, 2, 10, 300, Verdict.Invalid)]
+    [InlineData(60, 14, 10, 900, Verdict.Invalid)] // The late starts are too few for the p99.
+    [InlineData(2, 2, 10, 200, Verdict.Failed)] // The users sufficed after this stall.
+    [InlineData(2, 2, 260, 300, Verdict.Failed)] // They wouldn't have sufficed without it.
+    [InlineData(2, 20, 10, 300, Verdict.Failed)] // It explains too few.
+    public void Judge_DroppedAfterAStall_IsInvalidIfTheStallExplainsIt(int seconds, int dropped, double time, double stall, Verdict verdict)
+    {
+        var report = Run(seconds, dropped, time, stall);
+
+        var reason = Assert.Single(report.Reasons);
+        Assert.Equal((verdict, "arrivals-dropped"), (report.Verdict, reason.Code));
+        Assert.Equal(verdict == Verdict.Invalid ? "drones-late" : null, reason.Because);
+    }
+
+    [Theory]
+    [InlineData(300, Verdict.Invalid)]
+    [InlineData(200, Verdict.Failed)]
+    public void Judge_ThresholdsThatTheDropsBreak_AreUndecidedAfterAStall(double stall, Verdict verdict)
+    {
+        Threshold[] thresholds =
+        [
+            Thresholds.That("pay dropped < 1", new(StatisticKind.Dropped), "<", 1),
+            Thresholds.That("pay count >= 40", new(StatisticKind.Count), ">=", 40),
+        ];
+
+        var report = Run(seconds: 2, dropped: 2, time: 10, stall, thresholds);
+
+        Assert.Equal(verdict, report.Verdict);
+        Assert.All(report.Thresholds, threshold => Assert.Equal(verdict == Verdict.Invalid, threshold.Undecided));
+    }
+
+    private static RunReport Run(int seconds, int dropped, double time, double stall, params Threshold[] thresholds)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 20, seconds) with { MaxUsers = 5 }) with { Thresholds = [.. thresholds] });
+        var drone = run.Drones[0].Iterate((20 * seconds) - dropped - 5, time);
+        for (var user = 0; user < 5; user++)
+        {
+            drone.Iterate(1, time, late: stall - (50 * user));
+        }
+
+        drone[0].Dropped = dropped;
+        return run.Finish(seconds);
+    }
+}
