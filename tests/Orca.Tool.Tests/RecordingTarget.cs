@@ -15,6 +15,8 @@ internal sealed class RecordingTarget(WebApplication server) : IAsyncDisposable
 
     public string Url => server.Urls.Single();
 
+    public bool Fails { get; set; }
+
     public Task FirstRequest => _first.Task;
 
     public static async Task<RecordingTarget> StartAsync()
@@ -33,7 +35,7 @@ internal sealed class RecordingTarget(WebApplication server) : IAsyncDisposable
 
     private async Task AnswerAsync(HttpContext context)
     {
-        var (request, fails) = (context.Request, context.Request.Path == "/fail");
+        var (request, fails) = (context.Request, Fails || context.Request.Path == "/fail");
         using var body = new StreamReader(request.Body);
         Requests.Enqueue($"{request.Method} {request.Path}{request.QueryString}|{request.ContentType}|{request.Headers.Authorization}|{await body.ReadToEndAsync()}");
         _first.TrySetResult();

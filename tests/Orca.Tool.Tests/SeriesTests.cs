@@ -81,6 +81,21 @@ public sealed class SeriesTests : IDisposable
         Assert.Matches(@"p99 [\d.]+ \w+ \([\d.]+ \w+ last time\)", outputs[2]);
     }
 
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Run_AllFailedNowOrLastTime_SaysNoP99OfLastTime()
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        List<string> outputs = [];
+        foreach (var fails in new[] { true, false, true, false })
+        {
+            target.Fails = fails;
+            outputs.Add((await OrcaHere.RunAsync(_folder.Path, $"run {target.Url}/a {TenIterations}".Split(' '))).Output);
+        }
+
+        Assert.Equal([false, false, false, true], outputs.Select(output => output.Contains("last time", StringComparison.Ordinal)));
+    }
+
     [Theory]
     [InlineData("find http://127.0.0.1:1/ --from 50 --max 20", "above its maximum of 20/s")]
     [InlineData("find http://127.0.0.1:1/ --until fast", "'fast' isn't a threshold")]

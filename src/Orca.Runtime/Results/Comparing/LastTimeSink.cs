@@ -9,7 +9,7 @@ internal sealed class LastTimeSink(string folder) : IRunSink
 
     public ValueTask<Outcome<RunReport>> StoreAsync(RunReport report, CancellationToken ct)
     {
-        if (report is not { Verdict: not Verdict.Aborted, LoadChanges.IsEmpty: true, Totals.Response: { } times }
+        if (report is not { Verdict: not Verdict.Aborted, LoadChanges.IsEmpty: true, Totals: { Ok: > 0, Response: { } times } }
             || StoredRun.ListAlike(folder, report).FirstOrDefault(run => run.P99 is not null) is not { } last)
         {
             return new(report);

@@ -42,7 +42,9 @@ internal sealed record StoredRun(
 
             var ranItsPlan = !head["verdict"].ValueEquals("aborted") && !(head.TryGetValue("loadChanges", out var changes) && changes.GetArrayLength() > 0);
             var endTime = head["endTime"].GetDateTimeOffset();
-            return new(path, head["runId"].ToString(), endTime, head["plan"], ranItsPlan, P99Of("response"), P99Of("active"));
+            var allFailed = head["totals"].Member("ok") is { ValueKind: JsonValueKind.Number } ok && ok.GetDouble() == 0;
+            var response = allFailed ? null : P99Of("response");
+            return new(path, head["runId"].ToString(), endTime, head["plan"], ranItsPlan, response, P99Of("active"));
 
             double? P99Of(string times) =>
                 head["totals"].Member(times).Member("p99") is { ValueKind: JsonValueKind.Number } p99 ? p99.GetDouble() : null;
