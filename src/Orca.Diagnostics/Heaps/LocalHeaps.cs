@@ -11,6 +11,8 @@ namespace Orca.Diagnostics.Heaps;
 /// <param name="Missing">The others.</param>
 internal sealed record LocalHeaps(List<ProcessHeap> Found, List<MissingProcess> Missing)
 {
+    private string? OtherListener { get; init; }
+
     /// <summary>Finds the processes that a source would watch. It doesn't touch them.</summary>
     public static async Task<LocalHeaps> FindAsync(EventPipeSource source, RunPlan? plan, TimeProvider clock, CancellationToken ct)
     {
@@ -39,7 +41,7 @@ internal sealed record LocalHeaps(List<ProcessHeap> Found, List<MissingProcess> 
         var listeners = searches.SelectMany(search => search.Found.TryGet(out var processes, out _) ? processes : []).ToList();
         var heaps = found.ConvertAll(process =>
             new ProcessHeap(process, source.NameAmong(process, found), listeners.Contains(process), clock));
-        return new(heaps, missing);
+        return new(heaps, missing) { OtherListener = listeners.Exists(found.Contains) ? null : listeners.FirstOrDefault()?.ToString() };
     }
 
     /// <summary>Reads one after another, so that only one snapshot takes memory at a time.</summary>
@@ -48,7 +50,8 @@ internal sealed record LocalHeaps(List<ProcessHeap> Found, List<MissingProcess> 
         List<HeapReading> readings = [];
         foreach (var heap in Found)
         {
-            readings.Add(await heap.ReadAsync(takesSnapshot, ct).ConfigureAwait(false));
+            var reading = await heap.ReadAsync(takesSnapshot, ct).ConfigureAwait(false);
+            readings.Add(reading with { OtherListener = OtherListener });
         }
 
         return [.. readings];

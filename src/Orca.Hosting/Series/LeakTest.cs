@@ -147,6 +147,7 @@ internal sealed class LeakTest(
             .Where(rounds => 2 * rounds.Count(heap => heap.WasIdle) > rounds.Count()).Select(rounds => rounds.Key).ToList();
         if (idle.Count == 0)
         {
+            NoteOtherListener();
             return null;
         }
 
@@ -159,6 +160,17 @@ internal sealed class LeakTest(
 
         _report = _report with { Notes = _report.Notes.Add(sentence) };
         return null;
+    }
+
+    // A busy process may only run its background jobs. But it may also be behind the listener, so this decides nothing.
+    private void NoteOtherListener()
+    {
+        if (_heaps.All(heap => heap.OtherListener is not null))
+        {
+            var note = $"The target's port belongs to {_heaps[0].OtherListener}, which Orca didn't check. "
+                + "If that is your service, leave out --diagnose-process.";
+            _report = _report with { Notes = _report.Notes.Add(note) };
+        }
     }
 
     // The test must not be what kills the service.

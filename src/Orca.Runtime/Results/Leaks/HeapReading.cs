@@ -22,6 +22,9 @@ internal sealed record HeapReading(string Service)
     /// <summary>Gets whether nothing shows that it has had requests since the previous reading. A watcher of 2.5 never says so.</summary>
     public bool WasIdle { get; init; }
 
+    /// <summary>Gets the .NET process that listens on the target's port, if Orca doesn't weigh it.</summary>
+    public string? OtherListener { get; init; }
+
     /// <summary>Gets the sentence that says why a snapshot is missing, or null.</summary>
     public string? NoSnapshot { get; init; }
 
