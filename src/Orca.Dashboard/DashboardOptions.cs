@@ -11,7 +11,10 @@ public sealed class DashboardOptions
     /// <summary>The configuration section that these options are bound from.</summary>
     public const string Section = "Orca:Dashboard";
 
-    /// <summary>Gets or sets the access token with which you sign in to start, change, and stop runs: 16 to 200 ASCII characters, without spaces. Default: a random one, which works only from this machine, and not through a proxy.</summary>
+    /// <summary>
+    /// Gets or sets the access token with which you sign in to start, change, and stop runs: 16 to 200 ASCII characters, without spaces.
+    /// Default: a random one, which works only from this machine, and not through a proxy.
+    /// </summary>
     public string? Token { get; set; }
 
     /// <summary>Gets or sets a token for read-only access, at least 16 characters. Default: none.</summary>

@@ -328,8 +328,9 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             return;
         }
 
-        var (first, reached) = (_beforeRedirects, request.RequestUri!);
-        if (LoginAddresses.IsOfSession(reached) && LoginAddresses.WasSentToLogin(first.Address, reached, isPathEnough: first.IsGet))
+        var (first, wasGet) = _beforeRedirects;
+        var reached = request.RequestUri!;
+        if (LoginAddresses.IsOfSession(reached) && LoginAddresses.WasSentToLogin(first, reached, isPathEnough: wasGet))
         {
             http.Pages.RedirectedToLogin(reached);
         }

@@ -137,9 +137,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     {
         var endpoints = report.Scenarios[0].Measured.Endpoints;
         var hasFailedTime = report.Thresholds.Any(limit => limit is { Passed: false, Unit: "ms" });
-        return Queue is null && endpoints.Length > 1 && hasFailedTime
-            ? RequestText.Slowest(endpoints, "p95", endpoint => endpoint.Times?.P95)
-            : null;
+        return Queue is null && endpoints.Length > 1 && hasFailedTime ? RequestText.Slowest(endpoints) : null;
     }
 
     private static string? ChooseQueue(RunPlan plan, List<Threshold> conditions) =>

@@ -66,13 +66,14 @@ internal static class RequestText
         var hasLead = report.Diagnosis?.First is not null || limits.Exists(limit => !limit.Passed);
         var cannotMatter = limits.Count > 0 && endpoints.TrueForAll(endpoint =>
             limits.TrueForAll(limit => !(endpoint.Times?.P95 >= ThresholdResult.NotableShare * limit.Limit)));
-        if (endpoints.Count < 2 || hasLead || cannotMatter)
-        {
-            return null;
-        }
+        return endpoints.Count < 2 || hasLead || cannotMatter ? null : Slowest(endpoints);
+    }
 
-        var statistic = $"p{GetRankingTime(endpoints[0], endpoints.Count).Percentile}";
-        return Slowest(endpoints, statistic, endpoint => GetRankingTime(endpoint, endpoints.Count).Value);
+    /// <summary>Names the slowest of some endpoints, by the time that ranks them.</summary>
+    public static string? Slowest(IReadOnlyList<EndpointStatistics> endpoints)
+    {
+        var (percentile, _) = endpoints.Select(endpoint => GetRankingTime(endpoint, endpoints.Count)).MaxBy(time => time.Value);
+        return Slowest(endpoints, $"p{percentile}", endpoint => GetRankingTime(endpoint, endpoints.Count).Value);
     }
 
     /// <summary>Names the endpoint that is slowest by a statistic, and where its time went; null if there is none.</summary>
