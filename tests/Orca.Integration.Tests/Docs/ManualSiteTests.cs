@@ -17,6 +17,8 @@ public sealed class ManualSiteTests(Chromium chromium) : IClassFixture<Chromium>
     [InlineData("--rate", "reference/commands.html")]
     [InlineData("http.assets", "reference/plan.html")]
     [InlineData("Log In", "guide/forms.html")]
+    [InlineData("\"think time\" users", "guide/write-a-test.html")]
+    [InlineData("threshold*", "guide/thresholds.html")]
     public async Task Search_WordsAsTyped_FindsTheirPage(string words, string expected)
     {
         var page = await OpenAsync("index.html");

@@ -15,12 +15,16 @@ const score = ({ href, title, summary = '' }, words) => {
   return weight * [...words, words.join(' ')].reduce((sum, part) => sum + weigh(part), 0);
 };
 
+/** @type {(query: string) => string[]} A phrase in quotes is one word. Each word also finds longer ones, so a final * changes nothing. */
+const splitQuery = query => [...query.matchAll(/["“]([^"”]+)["”]?|\S+/g)]
+  .map(([word, phrase]) => phrase ?? word.replace(/(?<=.)\*$/, ''));
+
 self.onmessage = async ({ data }) => {
   const all = await pages;
   if (data.init) return postMessage({ e: 'index-ready' });
 
   // DocFX puts a plus sign before each word.
-  const words = data.q.toLowerCase().split(' ').map(word => word.slice(1)).filter(Boolean);
+  const words = splitQuery(data.q.toLowerCase().split(' ').map(word => word.slice(1)).join(' '));
   const hits = all.map(page => ({ page, score: score(page, words) })).filter(hit => hit.score > 0);
   postMessage({ e: 'query-ready', d: hits.sort((a, b) => b.score - a.score).map(hit => hit.page) });
 };
