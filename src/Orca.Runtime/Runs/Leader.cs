@@ -181,6 +181,12 @@ internal sealed partial class Leader
             return null;
         }
 
+        // Members may already follow a write that got no answer. Another decision would replace it, for instance with a second start time.
+        if (_version > _view.Version && _view.HasJustLostData)
+        {
+            return null;
+        }
+
         if (RunDecisions.Decide(await AddDronesAsync(GetStatus(), ct)) is not { } decision)
         {
             return null;

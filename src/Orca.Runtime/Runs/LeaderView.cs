@@ -19,6 +19,7 @@ internal sealed class LeaderView(LeaderOptions options)
     private long _inTouchSince;
     private long? _failingSince;
     private long? _outageEnded;
+    private long? _restored;
     private long? _latestStart;
     private bool _knowsStart;
     private volatile FailedWrites? _unwritten;
@@ -53,6 +54,9 @@ internal sealed class LeaderView(LeaderOptions options)
     public TimeSpan AwayFor => options.Clock.GetElapsedTime(_answered);
 
     public TimeSpan InTouchFor => options.Clock.GetElapsedTime(_inTouchSince);
+
+    /// <summary>Whether the store has lost data so recently that the members may not have restored what they know.</summary>
+    public bool HasJustLostData => _restored is { } restored && options.Clock.GetElapsedTime(restored) < RunTimings.Distrust;
 
     /// <summary>Whether the run's leader has changed anything lately, and hasn't handed the run over.</summary>
     public bool HasLeader => Document is not { IsHandedOver: true }
@@ -291,6 +295,7 @@ internal sealed class LeaderView(LeaderOptions options)
         Register[] lost = [.. _registers.Values.Select(known => known.Register).Where(register => register.Version > (stored.TryGetValue(register.Name, out var there) ? there.Version : 0))];
         if (lost.Length > 0)
         {
+            _restored = options.Clock.GetTimestamp();
             LeaderLog.Restores(options.Logger, options.RunId);
             await options.Store.PutAsync(_hash, lost, [], null, ct);
             Register[] snapshots = [.. _members.Values.Where(member => member.Snapshot.Version > 0).Select(member => member.Encode())];

@@ -100,6 +100,30 @@ public sealed class OutageTests
         Assert.Equal((900, swarm.Workers.Starts.Count), (report.Completeness.Scenarios[0].ArrivalsPlanned, report.Totals.Started));
     }
 
+    // With these times, the leader and the drones reach the empty store in either order.
+    public static TheoryData<double> DeafSeconds => [0.7, 0.95, 1.2, 1.45, 1.7, 1.95, 2.2, 2.45];
+
+    [Theory]
+    [MemberData(nameof(DeafSeconds))]
+    public async Task Redis_LosesAStartThatItsLeaderGotNoAnswerFor_TheStartHolds(double deaf)
+    {
+        var swarm = new DrivenSwarm(new Weather(new Random(1), slowMs: 2, requestLoss: 0, answerLoss: 0, messageLoss: 0));
+        swarm.AddDrones(2);
+        var (_, result, leader) = swarm.Lead(DrivenSwarm.Plan(2, rate: 10));
+        swarm.DocumentPut = () => leader.IsDeaf = swarm.Document.StartTime is not null;
+        Assert.True(swarm.World.Run(() => leader.IsDeaf, TimeSpan.FromMinutes(1)));
+        swarm.DocumentPut = null;
+        var start = swarm.Document.StartTime;
+
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(deaf));
+        swarm.Wipe();
+        leader.IsDeaf = false;
+        var report = (await swarm.World.RunAsync(result, TimeSpan.FromMinutes(1))).Report!;
+
+        Assert.Equal(start, swarm.Document.StartTime);
+        Assert.Equal((Verdict.Passed, 100), (report.Verdict, report.Totals.Started));
+    }
+
     [Fact]
     public async Task Redis_NeverReturns_IsTheCause()
     {
