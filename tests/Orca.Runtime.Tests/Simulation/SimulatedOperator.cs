@@ -17,7 +17,7 @@ internal sealed class SimulatedOperator(DrivenSwarm swarm, RunPlan plan, Random 
 
     public void Plan()
     {
-        swarm.DocumentPut = NoteChanges;
+        swarm.DocumentPut += NoteChanges;
         for (var left = dice.Next(1, 7); left > 0; left--)
         {
             var (scenario, value) = dice.Next(3) == 0 ? ("closed", $"{dice.Next(1, 12)} users") : ("open", $"{dice.Next(1, 120)}/s");

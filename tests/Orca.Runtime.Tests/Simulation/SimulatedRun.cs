@@ -17,6 +17,7 @@ internal sealed class SimulatedRun
     private readonly bool _replaces;
     private readonly bool _isUndisturbed;
     private readonly List<string> _violations = [];
+    private readonly HashSet<DateTimeOffset?> _startTimes = [];
     private RunReport? _report;
 
     public SimulatedRun(int seed, Mutation mutation = Mutation.None)
@@ -42,6 +43,7 @@ internal sealed class SimulatedRun
         _trace.Note(PlanFile.Write(_plan).ReplaceLineEndings(""));
         DrawSetups();
         _operator = new(_swarm, _plan, new(~seed), _trace);
+        _swarm.DocumentPut += () => _startTimes.Add(_swarm.Document.StartTime);
         if (seed % 2 == 1)
         {
             _operator.Plan();
@@ -159,6 +161,7 @@ internal sealed class SimulatedRun
             return;
         }
 
+        RemoveForgottenStart();
         CheckArrivals();
         CheckUsers();
         CheckUserIds();
@@ -167,6 +170,18 @@ internal sealed class SimulatedRun
         _violations.AddRange(SimulatedLocations.Check(_plan, _swarm, _report));
         _violations.AddRange(_swarm.Workers.Broker.Check(_report, _swarm));
         CheckVerdict();
+    }
+
+    // A limit of the protocol: see README.md. The next leader leaves out the drones of the first start, because they are down.
+    private void RemoveForgottenStart()
+    {
+        if (_startTimes.Count(time => time is not null) < 2 || _swarm.Term == 1)
+        {
+            return;
+        }
+
+        var leftOut = _swarm.Document.Roster.Where(entry => entry.State == RosterState.Dropped).Select(entry => entry.Member).ToHashSet();
+        _swarm.Workers.Starts.RemoveAll(start => leftOut.Contains(MemberRecord.NameOf(start.Drone, start.Life)));
     }
 
     // A run passes only if the workers really started its arrivals, but for 1% or nine.
@@ -210,10 +225,13 @@ internal sealed class SimulatedRun
         foreach (var starts in _swarm.Workers.Starts.Where(start => start.Kind == StartKind.User).GroupBy(start => (start.Scenario, start.Number)))
         {
             var (lastStarts, owner) = (new Dictionary<string, TimeSpan>(), "");
+            var finals = starts.GroupBy(start => MemberRecord.NameOf(start.Drone, start.Life))
+                .ToDictionary(ofMember => ofMember.Key, ofMember => ofMember.Max(start => start.At));
             foreach (var start in starts.OrderBy(start => start.At))
             {
                 var member = MemberRecord.NameOf(start.Drone, start.Life);
-                if (member != owner && lastStarts.TryGetValue(member, out var last) && !MayReturn(member, start.At - last))
+                if (member != owner && lastStarts.TryGetValue(member, out var last)
+                    && !MayReturn(member, start.At - last, finals[owner] < start.At))
                 {
                     _violations.Add($"user {starts.Key} was run by {member}, then {owner}, and again at {start.At.TotalSeconds:0.000} s");
                     break;
@@ -223,8 +241,9 @@ internal sealed class SimulatedRun
             }
         }
 
-        // Only a drone that has released slots to a spare can get them back.
-        bool MayReturn(string member, TimeSpan pause) => pause > TimeSpan.FromSeconds(0.5)
+        // Only a drone that has released slots to a spare can get them back. That is soon if the spare leaves at once.
+        bool MayReturn(string member, TimeSpan pause, bool isOtherGone) =>
+            pause > (isOtherGone ? 2 * SimulatedWorker.Tick : TimeSpan.FromSeconds(0.5))
             && _swarm.Workers.UserIds.Any(other => other.Key != member && other.Value.Predecessors > 0);
     }
 

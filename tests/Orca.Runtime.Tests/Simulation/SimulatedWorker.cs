@@ -16,7 +16,7 @@ namespace Orca.Tests.Simulation;
 /// </summary>
 internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
 {
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan TooLate = TimeSpan.FromSeconds(1);
     private readonly Channel<EncodedSnapshot> _snapshots = Channel.CreateBounded<EncodedSnapshot>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
     private readonly TaskCompletionSource<Problem?> _completion = new();
