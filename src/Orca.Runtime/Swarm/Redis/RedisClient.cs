@@ -84,7 +84,15 @@ internal sealed class RedisClient(RedisOptions options, string name)
             throw new InvalidOperationException("it is a Sentinel; add ',serviceName=NAME' to the address, with the name of the primary that it monitors (Orca:Redis:ServiceName)");
         }
 
-        return connection;
+        if (!connection.GetServers().Any(server => server.GetProductVariant(out _) == ProductVariant.Garnet))
+        {
+            return connection;
+        }
+
+        // With RESP3, one connection can both listen and publish. Garnet deadlocks if two of those publish to each other at once.
+        await connection.DisposeAsync();
+        configuration.Protocol = RedisProtocol.Resp2;
+        return await ConnectionMultiplexer.ConnectAsync(configuration);
     }
 
     /// <summary>Tries a separate connection. Returns what is wrong with the password or the certificate, or null.</summary>
