@@ -175,6 +175,11 @@ internal sealed partial class Leader
             return _view.IsAwayLongerThan(_plan!.LeaderTimeout) ? await EndAsync(GiveUp(), _view.Problem, ct) : null;
         }
 
+        return await DecideAsync(ct);
+    }
+
+    private async Task<RunResult?> DecideAsync(CancellationToken ct)
+    {
         if (_view.ForeignVersion > _view.Version)
         {
             await WriteAsync(Document, [], ct);
