@@ -250,37 +250,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     /// <summary>Returns how long a read of the body may wait, or null. A read with the request's own token is the client's, whose timeout still runs.</summary>
     public TimeSpan? MaxSilence(CancellationToken ct) => IsClients(ct) || IsOpenEnded || http.Client.Timeout == Timeout.InfiniteTimeSpan ? null : http.Client.Timeout;
 
-    /// <summary>Records the request when the test closes a long body. A gRPC client does that at a call's deadline.</summary>
-    public void BodyClosed()
-    {
-        if (AwaitsReply)
-        {
-            BodyBroke(new OperationCanceledException(), CancellationToken.None);
-        }
-        else
-        {
-            BodyLeft();
-        }
-    }
-
-    /// <summary>Records the request with as much of a long body as the test has read.</summary>
-    public void BodyLeft() => RecordRead(isComplete: !IsRecorded && Body!.Bytes == Body.Headers.ContentLength);
-
-    /// <summary>Records the request when reading a long body has failed.</summary>
-    public void BodyBroke(Exception failure, CancellationToken ct)
-    {
-        // A stream may have no end, so it isn't a failure if the test or the run ends it. A body that the client buffers must have one.
-        if (failure is OperationCanceledException && (user.IsCut || IsOpenEnded) && (_isCarrier || !IsClients(ct)) && !AwaitsReply)
-        {
-            RecordRead(isComplete: false);
-        }
-        else
-        {
-            http.RemoveUnread(this);
-            Broke(failure);
-        }
-    }
-
     public void Close() => (_request, _response, Body, Messages, Trace, _ct) = (null, null, null, null, null, default);
 
     private HttpStream? FindStream(HttpResponseMessage response)
@@ -301,16 +270,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private bool IsClients(CancellationToken ct) => ct.CanBeCanceled && ct == _ct;
 
     private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !_isMuted && !(_isCarrier && user.IsMuted);
-
-    private void RecordRead(bool isComplete)
-    {
-        // A WebSocket is recorded, but listed as unread until it ends.
-        if (!IsRecorded || HttpStream.IsWebSocket(_request!, _response!))
-        {
-            http.RemoveUnread(this);
-            RecordResponse(isComplete ? Elapsed : -1);
-        }
-    }
 
     private void RecordResponse(long total, bool isEndlessRedirect = false)
     {

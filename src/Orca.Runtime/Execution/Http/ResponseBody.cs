@@ -120,7 +120,7 @@ internal sealed class ResponseBody : HttpContent
     {
         if (disposing)
         {
-            TakeExchange()?.Meter.BodyClosed();
+            RecordClose();
             Messages?.Closed();
             _stream?.Dispose();
             _inner.Dispose();
@@ -130,6 +130,19 @@ internal sealed class ResponseBody : HttpContent
     }
 
     private HttpExchange? TakeExchange() => Interlocked.Exchange(ref _exchange, null);
+
+    private void RecordClose()
+    {
+        if (Meter is not { } meter)
+        {
+            return;
+        }
+
+        lock (meter.Ending)
+        {
+            TakeExchange()?.Meter.BodyClosed();
+        }
+    }
 
     private void Received(ReadOnlySpan<byte> bytes)
     {
@@ -245,7 +258,7 @@ internal sealed class ResponseBody : HttpContent
         {
             // First, because closing makes a pending read fail.
             body.Messages?.Closed();
-            body.TakeExchange()?.Meter.BodyClosed();
+            body.RecordClose();
             base.Dispose(disposing);
         }
 
