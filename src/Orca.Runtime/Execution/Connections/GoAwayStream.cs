@@ -14,7 +14,10 @@ internal sealed class GoAwayStream(Stream inner, TimeProvider time) : ForwardStr
     // RFC 9113, section 4.1: a frame's header begins with three bytes of length, and the type.
     private const int HeaderLength = 9;
     private const int TypeOffset = 3;
+    private const byte Ping = 6;
     private const byte GoAway = 7;
+    private const byte AltSvc = 10;
+    private const byte AckFlag = 1;
 
     // Only a request that the server took and never answered waits this long.
     private static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(1);
@@ -39,7 +42,7 @@ internal sealed class GoAwayStream(Stream inner, TimeProvider time) : ForwardStr
             throw;
         }
 
-        FindGoAway(buffer.Span[..read]);
+        FollowFrames(buffer.Span[..read]);
         if (read == 0 && !buffer.IsEmpty && _hasGoAway)
         {
             await HoldAsync(ct);
@@ -69,11 +72,22 @@ internal sealed class GoAwayStream(Stream inner, TimeProvider time) : ForwardStr
 
     private async Task HoldAsync(CancellationToken ct) => await Task.WhenAny(_disposed.Task, Task.Delay(MaxHold, time, ct));
 
-    private void FindGoAway(ReadOnlySpan<byte> bytes)
+    // The handler pings to size its window. It fails all requests if the ACK follows two GOAWAY frames, as in a graceful shutdown.
+    // It also rejects unknown types, but ignores an ALTSVC frame without an origin (RFC 7838, section 4).
+    private static void HidePingAck(ref byte type, ReadOnlySpan<byte> rest)
+    {
+        // The flags follow the type. If the read ends between them, the frame may be an ACK.
+        if (type == Ping && (rest.IsEmpty || (rest[0] & AckFlag) != 0))
+        {
+            type = AltSvc;
+        }
+    }
+
+    private void FollowFrames(Span<byte> bytes)
     {
         while (_toSkip < bytes.Length)
         {
-            var next = bytes[_toSkip];
+            ref var next = ref bytes[_toSkip];
             bytes = bytes[(_toSkip + 1)..];
             if (_offset < TypeOffset)
             {
@@ -82,6 +96,11 @@ internal sealed class GoAwayStream(Stream inner, TimeProvider time) : ForwardStr
             else
             {
                 _hasGoAway |= next == GoAway;
+                if (_hasGoAway)
+                {
+                    HidePingAck(ref next, bytes);
+                }
+
                 (_toSkip, _length, _offset) = (HeaderLength - TypeOffset - 1 + _length, 0, 0);
             }
         }
