@@ -39,11 +39,12 @@ internal sealed class RunningService(ServiceBuild build, ServiceEnvironment envi
     private async Task<Outcome<Uri>> StartProcessAsync(CancellationToken ct)
     {
         var settings = environment.Settings;
-        using var probe = new ServiceProbe(settings.ReadyPath, clock);
+        using var port = new ReservedPort(build.Program);
+        using var probe = new ServiceProbe(port.Number, settings.ReadyPath, clock);
         var command = new GuardedCommand(build.Program.Command, [], build.Program.Folder)
         {
             CommandLine = $"{build.Program.Arguments} {environment.Profile.Arguments}".Trim(),
-            Variables = environment.ForService(probe.Port),
+            Variables = environment.ForService(port.Number),
             IsServer = true,
         };
         if (!(await GuardedProcess.StartAsync(command).ConfigureAwait(false)).TryGet(out _process, out var problems))

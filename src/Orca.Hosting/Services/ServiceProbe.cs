@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Orca.Measurement;
 
@@ -8,7 +7,7 @@ namespace Orca.Hosting.Services;
 
 /// <summary>Finds the address at which a starting service responds. Create it before the service starts.</summary>
 /// <remarks>It only contacts ports of this machine that the service has opened, so it never takes another instance for it.</remarks>
-internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock) : IDisposable
+internal sealed partial class ServiceProbe(int assignedPort, string? readyPath, TimeProvider clock) : IDisposable
 {
     private const string NoPort = "it listens on no port";
 
@@ -30,9 +29,6 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
     });
 
-    /// <summary>Gets the free port that the service is asked to use.</summary>
-    public int Port { get; } = FindFreePort();
-
     /// <summary>Gets why the service isn't ready yet, as part of a sentence.</summary>
     public string State { get; private set; } = NoPort;
 
@@ -45,7 +41,8 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
         while (!service.Exited.IsCompleted)
         {
             var listeners = await FindListenersAsync(service, ct).ConfigureAwait(false);
-            foreach (var port in listeners.GroupBy(listener => listener.Port).OrderBy(port => port.Key != Port).ThenBy(port => port.Key))
+            var ports = listeners.GroupBy(listener => listener.Port);
+            foreach (var port in ports.OrderBy(port => port.Key != assignedPort).ThenBy(port => port.Key))
             {
                 State = State == NoPort ? $"port {port.Key} hasn't responded to HTTP" : State;
                 var host = ChooseHost([.. port.Select(listener => listener.Address)]);
@@ -64,13 +61,6 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     }
 
     public void Dispose() => _http.Dispose();
-
-    private static int FindFreePort()
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)socket.LocalEndPoint!).Port;
-    }
 
     // Certificates and AllowedHosts usually name localhost. But Windows takes seconds to give up on its IPv6 address.
     private static string ChooseHost(IPAddress[] addresses)
@@ -126,7 +116,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
 
         // lsof can be missing, and doesn't see the children of a script. So also try the assigned and the announced ports.
         List<IPEndPoint> opened = [.. await PortOwners.ListListenersAsync(service.Id, clock, ct).ConfigureAwait(false)];
-        foreach (var named in ListAnnounced(service).Append(new(IPAddress.Loopback, Port)))
+        foreach (var named in ListAnnounced(service).Append(new(IPAddress.Loopback, assignedPort)))
         {
             if (!opened.Exists(one => one.Port == named.Port) && await PortOwners.IsOpenAsync(named, clock, ct).ConfigureAwait(false))
             {
@@ -141,7 +131,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     {
         var opened = await ListOpenedAsync(service, ct).ConfigureAwait(false);
         var announced = ListAnnounced(service);
-        var named = opened.FindAll(listener => listener.Port == Port || announced.Exists(one => one.Port == listener.Port));
+        var named = opened.FindAll(listener => listener.Port == assignedPort || announced.Exists(one => one.Port == listener.Port));
         if (named.Count > 0)
         {
             return named;
@@ -180,7 +170,7 @@ internal sealed partial class ServiceProbe(string? readyPath, TimeProvider clock
     // OPTIONS reaches no ordinary endpoint, so the probe runs none of the code under test.
     private async Task<HttpResponseMessage?> SendAsync(Uri address, Version version, CancellationToken ct)
     {
-        using var timeout = new CancellationTokenSource(address.Port == Port ? Timeout.InfiniteTimeSpan : OtherPortTimeout, clock);
+        using var timeout = new CancellationTokenSource(address.Port == assignedPort ? Timeout.InfiniteTimeSpan : OtherPortTimeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         var method = readyPath is null ? HttpMethod.Options : HttpMethod.Get;
         using var request = new HttpRequestMessage(method, $"{address}{readyPath?.TrimStart('/')}")

@@ -13,6 +13,8 @@ internal static class SampleService
         using System;
         using System.Diagnostics;
         using System.IO;
+        using System.Net;
+        using System.Net.Sockets;
         using System.Threading;
         using Microsoft.AspNetCore.Builder;
         using Microsoft.AspNetCore.Http;
@@ -29,6 +31,15 @@ internal static class SampleService
         Console.WriteLine("A private line of the log");
         if (mode == "fail") { Console.Error.WriteLine("No database at Host=db;Password=hunter2"); Environment.Exit(3); }
         if (mode == "deaf") Thread.Sleep(TimeSpan.FromMinutes(10));
+
+        // Other programs ask for a free port while a service starts. Only Linux doesn't hand them out in turn.
+        for (var asked = 0; mode == "crowded" && OperatingSystem.IsLinux() && asked < 50_000; asked++)
+        {
+            using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            other.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+            var taken = $"http://localhost:{((IPEndPoint)other.LocalEndPoint!).Port}";
+            if (taken == Environment.GetEnvironmentVariable("ASPNETCORE_URLS")) throw new IOException($"Another program got {taken}.");
+        }
 
         var builder = WebApplication.CreateSlimBuilder(args);
         if (mode == "own-silent") builder.Logging.ClearProviders();

@@ -27,6 +27,7 @@ public sealed class ServiceRunTests : IDisposable
     [Theory]
     [InlineData("usual")]
     [InlineData("warming")]
+    [InlineData("crowded")]
     [InlineData("own")]
     [InlineData("own-silent")]
     public async Task Run_Service_GetsTheLoadAndEnds(string mode)
