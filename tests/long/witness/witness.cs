@@ -289,7 +289,9 @@ async Task Run(
         .Select(group => $"files in {Path.Combine(".", group.Key!)}: {Listed(group.Select(Path.GetFileName).Order(StringComparer.Ordinal)!)}"));
     foreach (var (name, text) in new[] { "output", "errors" }.Zip(await output))
     {
-        var lines = (process.ExitCode == 2 || command.StartsWith("orca v") ? text : WithoutTimes(text)).Split('\n').Where(line => line.Trim(' ', '─', '\r').Length > 0).Take(shown).ToArray();
+        // A random run ID can look like a time, such as 234s, so it's replaced first.
+        var stable = process.ExitCode == 2 || command.StartsWith("orca v") ? text : WithoutTimes(Normal(text));
+        var lines = stable.Split('\n').Where(line => line.Trim(' ', '─', '\r').Length > 0).Take(shown).ToArray();
         facts.AddRange(lines.Length == 0 ? [] : [$"{name}:", .. lines.Select(line => "  " + line.TrimEnd())]);
     }
 
