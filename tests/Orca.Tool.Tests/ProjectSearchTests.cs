@@ -59,6 +59,14 @@ public sealed class ProjectSearchTests : IDisposable
         Assert.Contains($"Found 2 test package projects in {_folder.Path}: {Path.Combine("a", "a.csproj")}, {Path.Combine("b", "b.csproj")}.", problem.What);
     }
 
+    [Fact]
+    public void Find_AFolderThatCannotBeListed_HasNoProject()
+    {
+        var problem = Workshop.OnlyProblem(ProjectSearch.Find(Path.Combine(_folder.Path, "gone")));
+
+        Assert.StartsWith("No test package project found in ", problem.What);
+    }
+
     [Theory]
     [InlineData("Acme.Shop.LoadTests", "Acme.Shop.LoadTests", null)]
     [InlineData("Acme.Shop.LoadTests@1.4.*", "Acme.Shop.LoadTests", "1.4.*")]

@@ -27,12 +27,26 @@ internal static class ProjectSearch
     private static IEnumerable<string> ProjectsBelow(string folder, int depth) =>
         ProjectsIn(folder).Concat(depth == 0
             ? []
-            : Directory.EnumerateDirectories(folder)
+            : ListOrSkip(() => Directory.GetDirectories(folder))
                 .Where(inner => Path.GetFileName(inner) is var name && name is not ("bin" or "obj" or "node_modules") && !name.StartsWith('.'))
                 .Order(StringComparer.Ordinal)
                 .SelectMany(inner => ProjectsBelow(inner, depth - 1)));
 
-    private static IEnumerable<string> ProjectsIn(string folder) => Directory.EnumerateFiles(folder, "*.??proj").Order(StringComparer.Ordinal);
+    private static IEnumerable<string> ProjectsIn(string folder) =>
+        ListOrSkip(() => Directory.GetFiles(folder, "*.??proj")).Order(StringComparer.Ordinal);
+
+    // A folder can belong to another user, such as a container's volume, or be deleted during the search.
+    private static string[] ListOrSkip(Func<string[]> list)
+    {
+        try
+        {
+            return list();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
 
     /// <summary>Whether a project uses Orca.Sdk, so that its program runs the load test.</summary>
     public static bool IsProgram(string project) => File.ReadAllText(project).Contains("Orca.Sdk", StringComparison.Ordinal);
