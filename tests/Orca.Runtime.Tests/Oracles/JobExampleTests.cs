@@ -40,6 +40,17 @@ public sealed class JobExampleTests
     }
 
     [Fact]
+    public void Poll_GraceCutsEvenTheSlowerOfTheFirstJobs_KeepsTheRate()
+    {
+        JobCase jobs = new(Load.Rate(6).For(seconds: 10), JobTime: 37) { Jitter = 1.85, Latency = 0.4, Drones = 2 };
+
+        var report = new JobRun(jobs, seed: 208).Report;
+
+        Assert.Equal((Verdict.Passed, "grace-cut"), (report.Verdict, report.Sentence.Code));
+        Assert.Equal(6, report.Totals.Rate, tolerance: 0.01);
+    }
+
+    [Fact]
     public void Poll_InAnotherStep_NeedsOnlyItsOwnThreshold()
     {
         var jobs = FourASecond with { EndlessEvery = 1, PollTimeout = 1, Catches = true, IsNested = true };

@@ -33,11 +33,8 @@ internal readonly record struct CutWork(long Count, double InRate)
     // The times of the first arrivals say how many the grace period must cut. A backlog shows in fewer that finished.
     private static CutWork OfArrivals(JudgedWork judged, int scenario, RunWindow measured, long cut)
     {
-        var (work, planned) = (judged.Measured[scenario], judged.Planned[scenario]);
-        var times = work.FirstArrivals.Count > 0 ? work.FirstArrivals : work.Active();
-        var thinking = work.ResponseOk.Mean - work.Active(ok: true).Mean;
-        var share = (double)work.Started / Math.Max(1, planned.Arrivals(measured.From, measured.To));
-        var expected = share * Enumerable.Range(0, Samples).Average(step => CountCut(times.ValueAt(100 * (step + 0.5) / Samples)));
+        var work = judged.Measured[scenario];
+        var expected = work.Started * ExpectCutShare(judged, scenario, measured);
 
         // An arrival that was only this late because of its think time says nothing about the target.
         var areQueued = work.Interrupted - work.InterruptedThinking > 1 + (Slack * work.Interrupted) && !AreSteady(work);
@@ -50,6 +47,21 @@ internal readonly record struct CutWork(long Count, double InRate)
 
         var count = cut <= ((1 + Slack) * expected) + 1 ? cut : Math.Max(thought, (long)expected);
         return new(count, count);
+    }
+
+    private static double ExpectCutShare(JudgedWork judged, int scenario, RunWindow measured)
+    {
+        var (work, planned) = (judged.Measured[scenario], judged.Planned[scenario]);
+        var times = work.FirstArrivals.Count > 0 ? work.FirstArrivals : work.Active();
+        var thinking = work.ResponseOk.Mean - work.Active(ok: true).Mean;
+        var all = Math.Max(1, planned.Arrivals(measured.From, measured.To));
+        var beginning = planned.Scenario.FirstArrivals(measured.From);
+        var first = planned.Arrivals(beginning.From, beginning.To);
+        var cuts = Enumerable.Range(0, Samples).Select(step => CountCut(times.ValueAt(100 * (step + 0.5) / Samples))).ToList();
+        return cuts.Sum(cut => cut * Weigh(cut)) / cuts.Sum(Weigh) / all;
+
+        // A time that only some of the first arrivals could reach also stands for the others, which were cut.
+        double Weigh(long cut) => 1.0 / Math.Max(1, Math.Min(first, all - cut));
 
         long CountCut(long time)
         {
