@@ -1,41 +1,36 @@
 using System.Net;
-using System.Net.Sockets;
 using Orca.Execution.Platform;
 
 namespace Orca.Execution.Connections;
 
 /// <summary>Finds the address of a host that takes a connection.</summary>
-internal sealed class AddressSearch(TimeProvider time, Func<IPAddress, CancellationToken, ValueTask<Stream>> connect)
+internal sealed class AddressSearch(TimeProvider time, Func<IPAddress, CancellationToken, ValueTask<Attempt>> connect)
 {
     // RFC 8305, section 5, recommends 250 ms and allows 10. Here the wait counts in the time of the first requests.
     public static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Tries one address after the other.</summary>
-    public async Task<(Stream Stream, AddressFamily Family)> InTurnAsync(IPAddress[] addresses, CancellationToken ct)
+    public async Task<Attempt> InTurnAsync(IPAddress[] addresses, CancellationToken ct)
     {
-        SocketException? atLimit = null;
-        for (var i = 0; ; i++)
+        Attempt failed = default;
+        foreach (var address in addresses)
         {
-            try
+            var attempt = await connect(address, ct);
+            if (attempt.Stream is not null)
             {
-                return (await connect(addresses[i], ct), addresses[i].AddressFamily);
+                return attempt with { Family = address.AddressFamily };
             }
-            catch (SocketException e) when (i + 1 < addresses.Length)
-            {
-                // The next address may work.
-                atLimit ??= IsLimit(e) ? e : null;
-            }
-            catch (SocketException) when (atLimit is not null)
-            {
-                // The target may listen only on the address for which this drone had no port.
-                throw atLimit;
-            }
+
+            // The target may listen only on the address for which this drone had no port.
+            failed = IsLimit(failed) ? failed : attempt;
         }
+
+        return failed;
     }
 
     /// <summary>Tries IPv6 and IPv4 side by side. The family of the first address has a head start.</summary>
     /// <remarks>A family can be slow to fail: Windows takes 2 s to refuse a connection, and a broken route never answers.</remarks>
-    public async Task<(Stream Stream, AddressFamily Family)> RaceAsync(IPAddress[] addresses, CancellationToken ct)
+    public async Task<Attempt> RaceAsync(IPAddress[] addresses, CancellationToken ct)
     {
         var byPreference = addresses.ToLookup(address => address.AddressFamily == addresses[0].AddressFamily);
         if (byPreference.Count == 1)
@@ -46,7 +41,7 @@ internal sealed class AddressSearch(TimeProvider time, Func<IPAddress, Cancellat
         using var race = CancellationTokenSource.CreateLinkedTokenSource(ct);
         var first = InTurnAsync([.. byPreference[true]], race.Token);
         await Task.WhenAny(first, Task.Delay(HeadStart, time, ct));
-        if (first.IsCompletedSuccessfully)
+        if (await HasConnectedAsync(first))
         {
             return await first;
         }
@@ -54,22 +49,28 @@ internal sealed class AddressSearch(TimeProvider time, Func<IPAddress, Cancellat
         var second = InTurnAsync([.. byPreference[false]], race.Token);
         await foreach (var ended in Task.WhenEach(first, second))
         {
-            if (ended.IsCompletedSuccessfully)
+            if (await HasConnectedAsync(ended))
             {
                 await race.CancelAsync();
             }
         }
 
-        var (winner, loser) = first.IsCompletedSuccessfully || (!second.IsCompletedSuccessfully && IsLimit(first.Exception?.InnerException))
-            ? (first, second)
-            : (second, first);
-        if (loser.Exception is null && !loser.IsCanceled)
+        if (await HasConnectedAsync(second) && !await HasConnectedAsync(first))
         {
-            await (await loser).Stream.DisposeAsync();
+            return await second;
         }
 
-        return await winner;
+        if (await HasConnectedAsync(second))
+        {
+            await (await second).Stream!.DisposeAsync();
+        }
+
+        var preferred = await first;
+        return preferred.Stream is not null || IsLimit(preferred) ? preferred : await second;
     }
 
-    private static bool IsLimit(Exception? failure) => failure is not null && LimitErrors.FindKind(failure) is not null;
+    private static async ValueTask<bool> HasConnectedAsync(Task<Attempt> attempt) =>
+        attempt.IsCompletedSuccessfully && (await attempt).Stream is not null;
+
+    private static bool IsLimit(Attempt attempt) => attempt.Refusal is { } refusal && LimitErrors.FindKind(refusal) is not null;
 }

@@ -51,47 +51,51 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
     {
         var (request, to) = (context.InitialRequestMessage, context.DnsEndPoint);
         var isTunnel = request.Method == HttpMethod.Connect && request.Version.Major == 1;
-        if (!isTunnel && HostOf(request) == (to.Host.Trim('[', ']'), to.Port))
+        var isProxy = isTunnel || HostOf(request) != (to.Host.Trim('[', ']'), to.Port);
+        if (isProxy)
         {
-            return await OpenAndTimeAsync(context, ct);
+            connections.UsingProxy?.Invoke($"{to.Host}:{to.Port}");
         }
 
-        connections.UsingProxy?.Invoke($"{to.Host}:{to.Port}");
         try
         {
-            return await OpenAndTimeAsync(context, ct);
+            return (await OpenAndTimeAsync(context, ct)).GetStream();
         }
-        catch (SocketException e) when (LimitErrors.FindKind(e) is null)
+        catch (SocketException e) when (isProxy && LimitErrors.FindKind(e) is null)
         {
             throw new UnreachableProxyException($"{to.Host}:{to.Port}: {e.Message}");
         }
     }
 
-    private async ValueTask<Stream> OpenAndTimeAsync(SocketsHttpConnectionContext context, CancellationToken ct)
+    private async ValueTask<Attempt> OpenAndTimeAsync(SocketsHttpConnectionContext context, CancellationToken ct)
     {
         var (host, port, began) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port, time.GetTimestamp());
         if (connections.Routes.SocketFor(host, port) is { } path)
         {
             var local = await OpenUnixSocketAsync(path, ct);
             ByRequest.AddOrUpdate(context.InitialRequestMessage, new(began, null, time.GetTimestamp()));
-            return local;
+            return new(local);
         }
 
         var known = connections.Routes.AddressesFor(host, port) ?? hosts;
         var addresses = await known.GetAsync(host, ct);
         long? resolved = IPAddress.IsValid(host) || known != hosts ? null : time.GetTimestamp();
         var search = new AddressSearch(time, (address, token) => OpenTcpAsync(new(address, port), token));
-        var (stream, family) = await (known.HasConnected(host) ? search.InTurnAsync(addresses, ct) : search.RaceAsync(addresses, ct));
-        known.Connected(host, family);
-        ByRequest.AddOrUpdate(context.InitialRequestMessage, new(began, resolved, time.GetTimestamp()));
-        return stream;
+        var attempt = await (known.HasConnected(host) ? search.InTurnAsync(addresses, ct) : search.RaceAsync(addresses, ct));
+        if (attempt.Stream is not null)
+        {
+            known.Connected(host, attempt.Family);
+            ByRequest.AddOrUpdate(context.InitialRequestMessage, new(began, resolved, time.GetTimestamp()));
+        }
+
+        return attempt;
     }
 
     private async ValueTask<Stream> OpenUnixSocketAsync(string path, CancellationToken ct)
     {
         try
         {
-            return await OpenAsync(new UnixDomainSocketEndPoint(path), source: null, ct);
+            return (await OpenAsync(new UnixDomainSocketEndPoint(path), source: null, ct)).GetStream();
         }
         catch (SocketException e) when (e.SocketErrorCode != SocketError.TooManyOpenSockets)
         {
@@ -102,19 +106,28 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         }
     }
 
-    private ValueTask<Stream> OpenTcpAsync(IPEndPoint address, CancellationToken ct) =>
-        OpenAsync(address, connections.Routes.NextSource(address), ct);
+    private async ValueTask<Attempt> OpenTcpAsync(IPEndPoint address, CancellationToken ct)
+    {
+        try
+        {
+            return await OpenAsync(address, connections.Routes.NextSource(address), ct);
+        }
+        catch (SocketException e)
+        {
+            return Attempt.Refused(e);
+        }
+    }
 
-    private ValueTask<Stream> OpenAsync(EndPoint address, IPAddress? source, CancellationToken ct) =>
+    private ValueTask<Attempt> OpenAsync(EndPoint address, IPAddress? source, CancellationToken ct) =>
         connections.UsesReactor ? ReactorStream.ConnectAsync(Reactor.Next(), address, source, ct) : OpenSocketAsync(address, source, ct);
 
-    private static async ValueTask<Stream> OpenSocketAsync(EndPoint address, IPAddress? source, CancellationToken ct)
+    private static async ValueTask<Attempt> OpenSocketAsync(EndPoint address, IPAddress? source, CancellationToken ct)
     {
         var socket = OpenFiles.CreateSocket(address is IPEndPoint ? source?.AddressFamily : address.AddressFamily, source);
         try
         {
             await socket.ConnectAsync(address, ct);
-            return new NetworkStream(socket, ownsSocket: true);
+            return new(new NetworkStream(socket, ownsSocket: true));
         }
         catch
         {

@@ -198,15 +198,22 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     [SuppressMessage("Usage", "VSTHRD002", Justification = "Called when the task has completed.")]
     private void OnHeaders()
     {
+        if (_request!.Content is Http2Upload upload)
+        {
+            _request.Content = upload.Inner;
+        }
+
+        // Throwing it again would cost as much as a request.
+        if (_sending!.Exception?.InnerException is { } failure)
+        {
+            ResendOrFail(failure);
+            return;
+        }
+
         try
         {
-            if (_request!.Content is Http2Upload upload)
-            {
-                _request.Content = upload.Inner;
-            }
-
 #pragma warning disable RS0030 // It has completed.
-            _response = _sending!.GetAwaiter().GetResult();
+            _response = _sending.GetAwaiter().GetResult();
 #pragma warning restore RS0030
             _meter.Answered(_response);
             if (KeepsCookies)

@@ -32,6 +32,7 @@ internal sealed class ReactorStream : ForwardStream
     private readonly Operation _read;
     private readonly Operation _write;
     private SocketAddress? _connectsTo;
+    private SocketException? _refusal;
     private ArraySegment<byte> _ahead;
     private int _readsInARow;
     private bool _mayHaveData;
@@ -52,7 +53,7 @@ internal sealed class ReactorStream : ForwardStream
 
     public override bool CanWrite => !_isDisposed;
 
-    public static async ValueTask<Stream> ConnectAsync(Reactor reactor, EndPoint address, IPAddress? source, CancellationToken ct)
+    public static async ValueTask<Attempt> ConnectAsync(Reactor reactor, EndPoint address, IPAddress? source, CancellationToken ct)
     {
         var plain = address is IPEndPoint { Address.IsIPv4MappedToIPv6: true } ip
             ? new IPEndPoint(ip.Address.MapToIPv4(), ip.Port)
@@ -64,13 +65,20 @@ internal sealed class ReactorStream : ForwardStream
             var connected = stream.WriteAsync(default, ct);
             reactor.Add(stream._descriptor, stream._anchor);
             await connected;
-            return stream;
         }
         catch
         {
             await stream.DisposeAsync();
             throw;
         }
+
+        if (stream._refusal is not { } refusal)
+        {
+            return new(stream);
+        }
+
+        await stream.DisposeAsync();
+        return Attempt.Refused(refusal);
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default) =>
@@ -269,7 +277,8 @@ internal sealed class ReactorStream : ForwardStream
                 _connectsTo = null;
                 return default(Result);
             default:
-                return new(0, new SocketException());
+                _refusal = new();
+                return default(Result);
         }
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Execution.Connections;
+using Orca.Execution.Platform;
 
 namespace Orca.Tests.Execution.Connections;
 
@@ -10,8 +11,8 @@ public sealed class AddressSearchTests
     private static readonly IPAddress[] Localhost = [IPAddress.IPv6Loopback, IPAddress.Loopback];
 
     private readonly FakeTimeProvider _clock = new();
-    private readonly TaskCompletionSource<Stream> _six = new();
-    private readonly TaskCompletionSource<Stream> _four = new();
+    private readonly TaskCompletionSource<Attempt> _six = new();
+    private readonly TaskCompletionSource<Attempt> _four = new();
     private readonly TaskCompletionSource _fourTried = new();
     private readonly AddressSearch _search;
     private bool _canCancel = true;
@@ -29,7 +30,7 @@ public sealed class AddressSearchTests
     public async Task Race_FirstFamilyDoesNotAnswer_ConnectsWithTheOtherAfterTheHeadStart()
     {
         var race = _search.RaceAsync(Localhost, Ct);
-        _four.SetResult(Stream.Null);
+        _four.SetResult(new(Stream.Null));
         Assert.False(_fourTried.Task.IsCompleted);
 
         _clock.Advance(AddressSearch.HeadStart);
@@ -41,7 +42,7 @@ public sealed class AddressSearchTests
     public async Task Race_FirstFamilyConnectsInTime_NeverTriesTheOther()
     {
         var race = _search.RaceAsync(Localhost, Ct);
-        _six.SetResult(Stream.Null);
+        _six.SetResult(new(Stream.Null));
 
         Assert.Equal((AddressFamily.InterNetworkV6, false), ((await race).Family, _fourTried.Task.IsCompleted));
     }
@@ -50,11 +51,11 @@ public sealed class AddressSearchTests
     public async Task Race_OtherFamilyIsRefused_WaitsForTheFirst()
     {
         var race = _search.RaceAsync(Localhost, Ct);
-        _four.SetException(new SocketException((int)SocketError.ConnectionRefused));
+        _four.SetResult(Attempt.Refused(new((int)SocketError.ConnectionRefused)));
         _clock.Advance(AddressSearch.HeadStart);
         await _fourTried.Task;
 
-        _six.SetResult(Stream.Null);
+        _six.SetResult(new(Stream.Null));
 
         Assert.Equal(AddressFamily.InterNetworkV6, (await race).Family);
     }
@@ -68,8 +69,8 @@ public sealed class AddressSearchTests
         _clock.Advance(AddressSearch.HeadStart);
         await _fourTried.Task;
 
-        _four.SetResult(four);
-        _six.SetResult(six);
+        _four.SetResult(new(four));
+        _six.SetResult(new(six));
 
         Assert.Equal((six, true, false), ((await race).Stream, six.CanRead, four.CanRead));
     }
@@ -77,11 +78,12 @@ public sealed class AddressSearchTests
     [Theory]
     [InlineData(SocketError.NetworkUnreachable, SocketError.ConnectionRefused)]
     [InlineData(SocketError.TooManyOpenSockets, SocketError.TooManyOpenSockets)]
-    public async Task Race_BothFail_ThrowsALimitOfTheDroneOrTheLastError(SocketError first, SocketError thrown)
+    public async Task Race_BothFail_ReturnsALimitOfTheDroneOrTheLastError(SocketError first, SocketError expected)
     {
-        _six.SetException(new SocketException((int)first));
-        _four.SetException(new SocketException((int)SocketError.ConnectionRefused));
+        _six.SetResult(Attempt.Refused(new((int)first)));
+        _four.SetResult(Attempt.Refused(new((int)SocketError.ConnectionRefused)));
 
-        Assert.Equal(thrown, (await Assert.ThrowsAsync<SocketException>(() => _search.RaceAsync(Localhost, Ct))).SocketErrorCode);
+        Assert.Equal(expected, (await _search.RaceAsync(Localhost, Ct)).Refusal?.SocketErrorCode);
+        Assert.Equal(expected, (await _search.InTurnAsync(Localhost, Ct)).Refusal?.SocketErrorCode);
     }
 }

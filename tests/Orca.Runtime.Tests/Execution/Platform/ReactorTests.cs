@@ -115,7 +115,8 @@ public sealed class ReactorTests : IDisposable
         Assert.Equal(1, _reactor.StreamCount);
     }
 
-    private Task<Stream> ConnectAsync() => ReactorStream.ConnectAsync(_reactor, (IPEndPoint)_listener.LocalEndpoint, null, Ct).AsTask();
+    private async Task<Stream> ConnectAsync() =>
+        (await ReactorStream.ConnectAsync(_reactor, (IPEndPoint)_listener.LocalEndpoint, null, Ct)).GetStream();
 
     // Posted from the reactor, all are there when it next looks.
     private void RunTogether(params Action[] users) =>

@@ -264,7 +264,7 @@ public abstract class SocketStreamTests : IDisposable
             }
         }
 
-        protected override ValueTask<Stream> ConnectAsync(IPEndPoint address) =>
-            ReactorStream.ConnectAsync(Reactor.Next(), address, null, Limit);
+        protected override async ValueTask<Stream> ConnectAsync(IPEndPoint address) =>
+            (await ReactorStream.ConnectAsync(Reactor.Next(), address, null, Limit)).GetStream();
     }
 }
