@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Execution.Connections;
 using Orca.Execution.Engine;
+using Orca.Execution.Platform;
 using Orca.Execution.Scenarios;
 using Orca.Measurement;
 using Orca.Measurement.Wire;
@@ -124,6 +125,11 @@ internal static class JitWarmup
 
                 // Otherwise, the test's handler of unobserved exceptions would get the refusal.
                 _ = sent.Exception;
+            }
+
+            if (OwnProcess.IsTuned)
+            {
+                MachineRoots.Keep();
             }
 
             return null;
