@@ -354,7 +354,7 @@ internal sealed partial class DroneRun(
             {
                 // Drones send at different times within half an interval, so that a large swarm doesn't send everything at once.
                 await Task.Delay(membership.Plan!.Interval / 2 * Place.Index / Place.Count, options.Clock, ct);
-                await membership.SendAsync(newest, static own => own, ct);
+                await membership.SendAsync(newest, static own => own, RunTimings.WakesLeader(Place.Index, Place.Count), ct);
             }
         }
 
@@ -386,7 +386,7 @@ internal sealed partial class DroneRun(
         }
 
         await _testLog.SendAsync(ct);
-        while (!await membership.SendAsync(newest, Finish, ct))
+        while (!await membership.SendAsync(newest, Finish, wakes: true, ct))
         {
             await Task.Delay(RunTimings.HeartbeatPeriod, options.Clock, ct);
         }

@@ -185,7 +185,7 @@ internal sealed class RunMembership
     }
 
     /// <summary>Sends a snapshot, and changes what the drone says about itself. Returns false if the store doesn't answer.</summary>
-    public async Task<bool> SendAsync(EncodedSnapshot snapshot, Func<MemberRecord, MemberRecord> change, CancellationToken ct)
+    public async Task<bool> SendAsync(EncodedSnapshot snapshot, Func<MemberRecord, MemberRecord> change, bool wakes, CancellationToken ct)
     {
         _snapshot = [new(Name, snapshot.Sequence, snapshot.Bytes)];
         if (!await RepeatSnapshotAsync(ct))
@@ -199,7 +199,7 @@ internal sealed class RunMembership
             _version++;
         }
 
-        return await BeatAsync(_options.Names.LeaderChannel(Document.Run), ct);
+        return await BeatAsync(wakes ? _options.Names.LeaderChannel(Document.Run) : null, ct);
     }
 
     /// <summary>Sends the latest snapshot again, because the store may have lost it. Returns false if the store doesn't answer.</summary>

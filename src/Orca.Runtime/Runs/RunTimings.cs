@@ -87,4 +87,8 @@ internal static class RunTimings
     /// <remarks>The return of a process that stood still must reach the store before the leader gives its drone up.</remarks>
     public static TimeSpan NextHeartbeat(TimeSpan silence) =>
         silence > DisconnectedAfter && silence < LostAfter ? HeartbeatPeriod / 5 : HeartbeatPeriod;
+
+    /// <summary>Returns whether a drone wakes the leader for its snapshots. At most ten do, and the last one is among them.</summary>
+    /// <remarks>Each time, the leader reads what all members say. If all woke it, the traffic would grow with their square.</remarks>
+    public static bool WakesLeader(int index, int drones) => (drones - 1 - index) % ((drones + 9) / 10) == 0;
 }
