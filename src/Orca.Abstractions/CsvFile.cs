@@ -90,7 +90,7 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
             var separator = splits[0].Separator;
             var header = new CsvHeader(name, line, names ?? throw Empty(), separator)
             {
-                Notations = FindNotations(records, names, separator),
+                Notations = new(() => FindNotations(records, names, separator)),
             };
             Map(header, records, map, rows);
         }
@@ -118,7 +118,7 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
 
         // As a padded header would, a space after every separator shows that it isn't part of the values.
         var isPadded = names.Length > 1 && records.All(record => record.Fields.Skip(1).All(field => field is "" or [' ', ..]));
-        var notations = FindNotations(records, names, start.Separator);
+        var notations = new Lazy<Notation[]>(() => FindNotations(records, names, start.Separator));
         Map(new(name, line: null, names, start.Separator) { Notations = notations, IsPadded = isPadded }, records, map, rows);
     }
 

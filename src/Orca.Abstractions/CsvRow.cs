@@ -34,22 +34,30 @@ public sealed class CsvRow
     public T Parse<T>(string column)
         where T : IParsable<T>
     {
-        var (text, notation) = Find(column);
+        var (text, index) = Find(column);
+
+        // Only a value with two readings needs the notation, for which the whole file is read once more.
+        if (!_header.Notations.IsValueCreated && ValueText.TryParse<T>(text, Notation.Unknown, out var plain, out _))
+        {
+            return plain;
+        }
+
+        var notation = index == CsvHeader.WholeLine ? default : _header.Notations.Value[index];
         return ValueText.TryParse<T>(text, notation, out var value, out var fault)
             ? value
             : throw new DataFileException(_header.File, Line, $"'{DataText.Shorten(text)}' in column '{column}' {fault}") { IsAboutValue = true };
     }
 
-    private (string Text, Notation Notation) Find(string column)
+    private (string Text, int Index) Find(string column)
     {
         var (index, isPadded) = _header.Find(column, Line);
         if (index == CsvHeader.WholeLine)
         {
-            return (string.Join(_header.Separator, _fields), default);
+            return (string.Join(_header.Separator, _fields), index);
         }
 
         _header.CheckWidth(_fields.Length, Line);
-        return (isPadded || _header.IsPadded ? _fields[index].Trim() : _fields[index], _header.Notations[index]);
+        return (isPadded || _header.IsPadded ? _fields[index].Trim() : _fields[index], index);
     }
 }
 
@@ -87,7 +95,7 @@ internal sealed class CsvHeader
 
     public char Separator { get; }
 
-    public required Notation[] Notations { get; init; }
+    public required Lazy<Notation[]> Notations { get; init; }
 
     /// <summary>Gets whether the spaces around all values are only padding.</summary>
     public bool IsPadded { get; init; }

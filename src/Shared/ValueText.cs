@@ -88,6 +88,9 @@ internal static class ValueText
 /// <param name="DottedMonthFirst">Whether dates with dots begin with the month.</param>
 internal readonly record struct Notation(Evidence DecimalComma, Evidence DayFirst = default, Evidence DottedMonthFirst = default)
 {
+    /// <summary>Gets the notation in which only values with one reading can be read.</summary>
+    public static Notation Unknown => new(Evidence.Unclear, Evidence.Unclear, Evidence.Unclear);
+
     /// <summary>Gets whether times are read in this machine's time zone instead of UTC.</summary>
     public bool IsLocalTime { get; init; }
 

@@ -23,6 +23,28 @@ public sealed class CsvFileTests
     public void Read_OrdinaryForm_GivesTheSameRow(string text) => Assert.Equal([("A", 19.99m)], Read(text, row => (row["name"], row.Parse<decimal>("price"))));
 
     [Theory]
+    [InlineData("19.99", "2026-03-04", 1)]
+    [InlineData("19.99", "13/04/2026", 1)]
+    [InlineData("1.250", "2026-03-04", 2)]
+    [InlineData("19.99", "03/04/2026", 2)]
+    public void Read_OnlyWithAValueOfTwoReadings_ParsesTheFileAgain(string price, string day, int passes)
+    {
+        var text = "id,price,day\n" + string.Concat(Enumerable.Repeat($"7,{price},{day}\n", 10_000));
+        List<EndWatch> readers = [];
+
+        var rows = new CsvFile("a.csv", Open, culture: null)
+            .Read(row => (row["id"], row.Parse<decimal>("price"), row.Parse<DateOnly>("day")));
+
+        Assert.Equal((10_000, passes), (rows.Count, readers.Count(reader => reader.HasEnded)));
+
+        TextReader Open()
+        {
+            readers.Add(new(text));
+            return readers[^1];
+        }
+    }
+
+    [Theory]
     [InlineData("name\n27\" monitor\n24\" monitor", "name", "27\" monitor", "24\" monitor")]
     [InlineData("name\na;b\n   \n\"\"", "name", "a;b", "")]
     [InlineData("a;b\n1;2\n3", "a;b", "1;2", "3")]
@@ -187,4 +209,15 @@ public sealed class CsvFileTests
 
     private static List<T> Read<T>(string text, Func<CsvRow, T> map, string? culture = null, string[]? columns = null) =>
         new CsvFile("f.csv", () => new StringReader(text), culture is null ? null : DataCultures.Find(culture), columns).Read(map);
+
+    private sealed class EndWatch(string text) : StringReader(text)
+    {
+        public bool HasEnded { get; private set; }
+
+        protected override void Dispose(bool disposing)
+        {
+            HasEnded = Peek() < 0;
+            base.Dispose(disposing);
+        }
+    }
 }
