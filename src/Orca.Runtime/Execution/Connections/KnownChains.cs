@@ -67,7 +67,8 @@ internal sealed class KnownChains(X509ChainPolicy policy, TimeProvider clock)
     /// <summary>Returns what is wrong with a chain, or null if it is valid.</summary>
     private X509ChainStatusFlags? FindFaults(X509Certificate2 leaf, X509Certificate2Collection sent)
     {
-        var (key, now) = (Identify(leaf, sent), clock.GetUtcNow().UtcDateTime);
+        var key = Identify(leaf, sent);
+        var now = clock.GetUtcNow().UtcDateTime;
         if (_valid.TryGetValue(key, out var known) && known.From <= now && now < known.To)
         {
             return null;

@@ -45,10 +45,9 @@ internal sealed class LoadEngine : IAsyncDisposable
         _clock = new RunClock(options.Clock);
         _dispatcher = options.Dispatcher ?? new Dispatcher(_clock);
         var seed = SeededRandom.Mix((ulong)(options.Plan.Seed ?? 0), (ulong)options.Drone.Index);
-        _run = new RunState(_clock, _cut.Token, _dispatcher)
+        _run = new RunState(_clock, _cut.Token, _dispatcher, options.Plan.Limits.Lateness)
         {
             Traces = options.Plan.Traces is { } traces ? new(_clock, seed, traces.PerEndpoint) : null,
-            AllowedDelay = _clock.Units(options.Plan.Limits.Lateness),
             Mark = (uint)SeededRandom.Hash(options.RunId),
             Shared = options.Late is { } late ? new(late.Start, TimeSpan.Zero) : null,
         };

@@ -16,9 +16,12 @@ internal sealed class RunState
     /// <param name="clock">The engine's clock.</param>
     /// <param name="cut">The token of all iterations, canceled when the grace is over.</param>
     /// <param name="dispatcher">The threads that the engine runs on.</param>
-    public RunState(RunClock clock, CancellationToken cut, Dispatcher dispatcher)
+    /// <param name="lateness">The plan's limit for the drone's own delays.</param>
+    public RunState(RunClock clock, CancellationToken cut, Dispatcher dispatcher, TimeSpan lateness = default)
     {
         (Clock, Cut, Dispatcher) = (clock, cut, dispatcher);
+        AllowedDelay = clock.Units(lateness);
+        Congestion = new(Math.Max(AllowedDelay, clock.Units(CongestionClock.LeastDelay)));
         TurnLength = clock.Units(TimeSpan.FromMicroseconds(100));
         Queue = new RunQueue(clock, dispatcher);
         Wheel = new TimerWheel(clock, Queue, dispatcher);
@@ -47,13 +50,9 @@ internal sealed class RunState
     public Logins.TokenCache Tokens { get; } = new();
 
     /// <summary>Gets for how long a user may wait for a thread without that counting against the drone.</summary>
-    public long AllowedDelay
-    {
-        get;
-        init => (field, Congestion) = (value, new(Math.Max(value, Clock.Units(CongestionClock.LeastDelay))));
-    }
+    public long AllowedDelay { get; }
 
-    public CongestionClock Congestion { get; private init; } = new(0);
+    public CongestionClock Congestion { get; }
 
     public LoadLease Lease { get; } = new();
 

@@ -41,6 +41,9 @@ internal abstract partial class UserLoop
     /// <summary>Returns the part that an event counts in if it begins at a timestamp.</summary>
     public MeasuredPart PartAt(long now) => Part == MeasuredPart.Measured ? Part : Load.PartAt(now);
 
+    /// <summary>Returns how much of the time between two timestamps is measured, and before the user's dismissal.</summary>
+    public long FindMeasured(long from, long to) => Math.Max(0, Math.Min(to, DismissedAt) - Math.Max(from, Load.MeasuredFrom));
+
     /// <summary>Hides the credentials of the user's last requests in the failure that this thread records or logs now.</summary>
     public SecretScope HideSecrets() => Requests?.Hide() ?? default;
 
@@ -165,8 +168,6 @@ internal abstract partial class UserLoop
             Load.Recorder.Congested(Part, congested);
         }
     }
-
-    private long FindMeasured(long from, long to) => Math.Max(0, Math.Min(to, DismissedAt) - Math.Max(from, Load.MeasuredFrom));
 
     private void Record(Exception? failure, long now)
     {

@@ -55,14 +55,15 @@ internal sealed class UserPoll(SimulatedUser user, string name, Func<Cancellatio
 
     private void RecordCut()
     {
-        var (load, step, dismissedAt) = (user.Load, user.Load.Recorder.StepOf(name), user.DismissedAt);
+        var load = user.Load;
+        var step = load.Recorder.StepOf(name);
         load.Recorder.OwnStep(user.PartAt(_clock.Now), step).CutPolls++;
-        if ((user.HasPlannedTime && _began >= dismissedAt) || !user.Activity.TryCountAsPolling())
+        if ((user.HasPlannedTime && _began >= user.DismissedAt) || !user.Activity.TryCountAsPolling())
         {
             return;
         }
 
-        var inside = Math.Max(0, Math.Min(_clock.Now, dismissedAt) - Math.Max(_began, load.MeasuredFrom));
+        var inside = user.FindMeasured(_began, _clock.Now);
         load.Recorder.Rare.Polled(step, polls =>
         {
             polls.Cut.Record(_clock.Nanoseconds((_lastAnswer ?? _began) - _began));
@@ -71,7 +72,7 @@ internal sealed class UserPoll(SimulatedUser user, string name, Func<Cancellatio
             if (user.HasPlannedTime)
             {
                 stuck.UserTicks += _clock.Duration(inside).Ticks;
-                stuck.AtEnd += dismissedAt > load.LastUsersFrom ? 1 : 0;
+                stuck.AtEnd += user.DismissedAt > load.LastUsersFrom ? 1 : 0;
             }
             else
             {

@@ -17,8 +17,12 @@ internal sealed partial class AcceptedRises
     private readonly Line[] _lines;
     private readonly MergedRises? _merged;
 
-    private AcceptedRises(string path, IEnumerable<string> lines, MergedRises? merged) =>
-        (Path, _lines, _merged) = (path, [.. lines.Select(Parse)], merged);
+    private AcceptedRises(string path, IEnumerable<string> lines, MergedRises? merged)
+    {
+        Path = path;
+        _lines = [.. lines.Select(Parse)];
+        _merged = merged;
+    }
 
     public string Path { get; }
 
