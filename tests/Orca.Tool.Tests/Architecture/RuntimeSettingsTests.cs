@@ -12,7 +12,8 @@ public sealed class RuntimeSettingsTests
         var file = Path.ChangeExtension(typeof(Program).Assembly.Location, ".runtimeconfig.json");
         var settings = JsonElement.Parse(await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken)).GetProperty("runtimeOptions").GetProperty("configProperties");
 
-        Assert.DoesNotContain(settings.EnumerateObject(), setting => setting.Name.StartsWith("System.GC.", StringComparison.Ordinal));
+        var ofCollector = Assert.Single(settings.EnumerateObject(), one => one.Name.StartsWith("System.GC.", StringComparison.Ordinal));
+        Assert.Equal(("System.GC.LOHThreshold", 1 << 20), (ofCollector.Name, ofCollector.Value.GetInt32()));
         Assert.Equal(1, settings.GetProperty("System.Runtime.TieredCompilation.CallCountingDelayMs").GetInt32());
         Assert.Equal(1000, settings.GetProperty("System.Runtime.TieredCompilation.CallCountThreshold").GetInt32());
         Assert.Equal(0, settings.GetProperty("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit").GetInt32());

@@ -20,6 +20,9 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
 
         // 1,000, as .NET reads these variables in hexadecimal.
         ("DOTNET_TC_CallCountThreshold", "3E8"),
+
+        // 1 MiB. Smaller bodies stay off the large object heap, which only a full collection frees.
+        ("DOTNET_GCLOHThreshold", "100000"),
     ];
 
     // Under light load, the compiler costs more than it saves. With a small CPU quota, each of its bursts also pauses the users.
