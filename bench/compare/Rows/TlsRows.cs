@@ -7,7 +7,8 @@ namespace Orca.Compare.Rows;
 /// <summary>The rows on new TLS connections whose certificates each tool validates.</summary>
 internal static class TlsRows
 {
-    private const string K6 = $"{Chain.Trusting} k6 run --no-usage-report --quiet";
+    private const string K6 = $"{Chain.Trusting} k6 run --no-usage-report --quiet --no-connection-reuse";
+    private const string NewConnections = "--set http.connections=perIteration";
 
     public static async Task<IReadOnlyList<Figure>> ChainsAsync(RowSettings settings)
     {
@@ -16,11 +17,11 @@ internal static class TlsRows
         {
             await using var target = await Nginx.StartAsync(new(isRsa));
             var (row, url) = (isRsa ? "chains.rsa" : "chains.ecdsa", AddressOf(target));
-            var options = $"--seconds 60 --target {url} --set http.connections=perIteration";
+            var options = $"--seconds 60 --target {url} {NewConnections}";
             var rounds = await RunAsync(
                 settings,
                 orca => WorkRows.MeasureAsync(target, $"{Chain.Trusting} {orca.Program} {options}"),
-                () => WorkRows.MeasureAsync(target, $"{K6} --vus 64 --duration 60s --no-connection-reuse -e URL={url} get.js"));
+                () => WorkRows.MeasureAsync(target, $"{K6} --vus 64 --duration 60s -e URL={url} get.js"));
             figures.AddRange(rounds.Beside(row, "cost", "µs/request", "k6"), rounds.Beside(row, "cost", "µs/request", "before"));
         }
 
@@ -42,7 +43,8 @@ internal static class TlsRows
         async Task<Reading> MeasureOrcaAsync(Installation orca)
         {
             var reports = new Reports(orca);
-            await RunToItsEndAsync($"{Chain.Trusting} {orca.Program} --rate 20 --seconds {seconds} --target {url} {reports.Option}");
+            var options = $"--rate 20 --seconds {seconds} --target {url} {NewConnections} {reports.Option}";
+            await RunToItsEndAsync($"{Chain.Trusting} {orca.Program} {options}");
             return new() { ["slowest"] = (await reports.ReadAsync()).Totals.Response!.Max };
         }
 

@@ -11,7 +11,8 @@ internal sealed record Chain(bool IsRsa)
         + "ssl_session_tickets off; ssl_session_cache off;";
 
     /// <summary>What makes a tool in the server's folder trust the root, beside the machine's.</summary>
-    public const string Trusting = "env SSL_CERT_FILE=roots.pem";
+    /// <remarks>A system's openssl.cnf can make each handshake create a key of another group, even if the server never uses it.</remarks>
+    public const string Trusting = "env SSL_CERT_FILE=roots.pem OPENSSL_CONF=/dev/null";
 
     public async Task WriteAsync(string folder)
     {

@@ -19,7 +19,9 @@ internal static class Shop
         location = /items { default_type application/json; }
         location = /length { default_type application/json; return 200 '{{Items}}'; }
         location = /chunks { default_type application/json; return 200 '{{Items}}'; ssi on; ssi_types *; }
-        location = /order { default_type application/json; return 200 '{"id":1}'; }
+        location = /catalog { default_type application/json; add_header Content-Encoding gzip; }
+        location = /film { }
+        location = /order { client_max_body_size 10m; default_type application/json; return 200 '{"id":1}'; }
         location = /token { default_type application/json; return 200 '{"access_token":"{{Token}}","expires_in":3600}'; }
         location = /download { }
         location = /zipped { default_type text/html; add_header Content-Encoding gzip; }
@@ -37,11 +39,10 @@ internal static class Shop
         await File.WriteAllTextAsync($"{folder}/items", Items);
         await File.WriteAllBytesAsync($"{folder}/download", new byte[200_000]);
         await File.WriteAllBytesAsync($"{folder}/empty", new byte[5]);
-        await using (var zipped = new GZipStream(File.Create($"{folder}/zipped"), CompressionLevel.Optimal))
-        {
-            await zipped.WriteAsync(page);
-        }
-
+        await File.WriteAllBytesAsync($"{folder}/film", new byte[50_000_000]);
+        await WriteZippedAsync($"{folder}/zipped", page);
+        var catalog = Enumerable.Range(0, 4_000).Select(i => $$"""{"id":{{i}},"name":"Tea {{random.Next()}}","price":{{i % 90}}.95}""");
+        await WriteZippedAsync($"{folder}/catalog", Encoding.ASCII.GetBytes($"[{string.Join(',', catalog)}]"));
         await File.WriteAllTextAsync($"{folder}/visit.lua", """
             local cookie, turn, visit = { Cookie = "session=0123456789abcdef" }, 0, {}
             function init() visit = { wrk.format("GET", "/page", cookie), wrk.format("GET", "/items", cookie),
@@ -88,5 +89,11 @@ internal static class Shop
 
         // nginx's worker is another user.
         await Command.RunAsync($"chmod -R a+rX {folder}", Machine.All);
+    }
+
+    private static async Task WriteZippedAsync(string file, byte[] content)
+    {
+        await using var zipped = new GZipStream(File.Create(file), CompressionLevel.Optimal);
+        await zipped.WriteAsync(content);
     }
 }
