@@ -1,5 +1,5 @@
+using Orca.Analysis.Trends;
 using Orca.ChangesBench;
-using Orca.Results.Trends;
 using Perfolizer.Mathematics.Cpd;
 
 if (args is not [var folder, "orca" or "ed-pelt" or "rqq-pelt", var count] || !int.TryParse(count, out var tests) || tests < 1)

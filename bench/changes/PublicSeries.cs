@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Orca.Results.Trends;
+using Orca.Analysis.Trends;
 
 namespace Orca.ChangesBench;
 

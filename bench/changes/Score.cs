@@ -1,4 +1,4 @@
-using Orca.Results.Trends;
+using Orca.Analysis.Trends;
 
 namespace Orca.ChangesBench;
 

@@ -1,3 +1,4 @@
+using Orca.Analysis.Leaks;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Heaps;
 using Orca.Diagnostics.Model;
@@ -5,7 +6,6 @@ using Orca.Diagnostics.Watching;
 using Orca.Hosting;
 using Orca.Hosting.Watchers;
 using Orca.Plans;
-using Orca.Results.Leaks;
 using Orca.Swarm;
 
 namespace Orca.Diagnostics;

@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Orca.Analysis.Trends;
 using Orca.Results;
 using Orca.Results.Text;
-using Orca.Results.Trends;
 
 namespace Orca.Elasticsearch;
 

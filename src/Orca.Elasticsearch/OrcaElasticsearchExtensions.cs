@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orca.Analysis.Trends;
 using Orca.Elasticsearch;
-using Orca.Results.Trends;
 
 namespace Orca.Hosting;
 

@@ -6,9 +6,9 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Orca.Analysis.Trends;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Trends;
 
 namespace Orca.Elasticsearch;
 

@@ -26,7 +26,7 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
     public bool IsLedElsewhere { get; init; }
 
     /// <summary>Gets the answer of a series, ready to be shown.</summary>
-    internal Results.Answers.Answer? Answer { get; init; }
+    internal Analysis.Answers.Answer? Answer { get; init; }
 
     /// <summary>Gets the figures of a step, by its name (<c>home</c>) or its scenario and name (<c>browse/home</c>).</summary>
     /// <param name="name">The name.</param>

@@ -1,6 +1,6 @@
+using Orca.Analysis.Trends;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Trends;
 using Orca.Runs;
 using Orca.Swarm;
 

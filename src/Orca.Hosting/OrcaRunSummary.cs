@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Orca.Analysis.Trends;
 using Orca.Results;
-using Orca.Results.Trends;
 using Orca.Swarm;
 
 namespace Orca.Hosting;

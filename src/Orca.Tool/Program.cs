@@ -2,7 +2,7 @@ using Orca.Execution.Engine;
 using Orca.Execution.Platform;
 using Orca.Execution.Warmup;
 using Orca.Isolation;
-using Orca.Results.Console;
+using Orca.Outputs.Console;
 using Orca.Swarm;
 using Orca.Tool.Commands;
 

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Orca.Analysis.Trends;
 using Orca.Hosting.History;
 using Orca.Results;
 using Orca.Results.Files;
-using Orca.Results.Trends;
 using Orca.TestKit;
 
 namespace Orca.Tests.Dashboard;

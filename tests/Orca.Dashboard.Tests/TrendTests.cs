@@ -3,11 +3,11 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
+using Orca.Analysis.Trends;
 using Orca.Dashboard.History;
 using Orca.Hosting.History;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Trends;
 using Orca.TestKit;
 using static Orca.TestKit.NightlyRuns;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Orca.Analysis.Answers;
+using Orca.Analysis.Comparing;
 using Orca.Results;
-using Orca.Results.Answers;
-using Orca.Results.Comparing;
 using Orca.TestKit;
 
 namespace Orca.Tests.Tool;

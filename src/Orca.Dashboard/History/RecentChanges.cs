@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
+using Orca.Analysis.Trends;
 using Orca.Hosting.History;
-using Orca.Results.Trends;
 
 namespace Orca.Dashboard.History;
 

@@ -1,6 +1,6 @@
+using Orca.Analysis.Trends;
 using Orca.Hosting.History;
 using Orca.Results;
-using Orca.Results.Trends;
 
 namespace Orca.Dashboard.History;
 

@@ -1,7 +1,7 @@
+using Orca.Analysis.Trends;
 using Orca.Dashboard.Access;
 using Orca.Hosting.History;
 using Orca.Results.Text;
-using Orca.Results.Trends;
 
 namespace Orca.Dashboard.Pages;
 

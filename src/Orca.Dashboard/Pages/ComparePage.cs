@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
+using Orca.Analysis.Answers;
+using Orca.Analysis.Comparing;
 using Orca.Dashboard.Access;
 using Orca.Results;
-using Orca.Results.Answers;
-using Orca.Results.Comparing;
 using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;

@@ -1,9 +1,9 @@
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Hosting.History;
+using Orca.Outputs.Views;
 using Orca.Plans;
 using Orca.Results.Text;
-using Orca.Results.Views;
 
 namespace Orca.Dashboard.Pages;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Orca.Analysis.Answers;
 using Orca.Dashboard.Access;
-using Orca.Results.Answers;
-using Orca.Results.Files.Page;
+using Orca.Outputs.Files.Page;
 using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;

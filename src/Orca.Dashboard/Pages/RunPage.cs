@@ -2,9 +2,9 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.Runs;
+using Orca.Outputs.Files.Page;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files.Page;
 using Orca.Results.Text;
 
 namespace Orca.Dashboard.Pages;

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http;
+using Orca.Analysis.Trends;
 using Orca.Dashboard.Access;
 using Orca.Hosting.History;
+using Orca.Outputs.Views;
 using Orca.Results.Text;
-using Orca.Results.Trends;
-using Orca.Results.Views;
 
 namespace Orca.Dashboard.Pages;
 

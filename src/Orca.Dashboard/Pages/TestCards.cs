@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
+using Orca.Analysis.Trends;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Results.Text;
-using Orca.Results.Trends;
 
 namespace Orca.Dashboard.Pages;
 

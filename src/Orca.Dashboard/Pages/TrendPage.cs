@@ -1,12 +1,12 @@
 using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Orca.Analysis.Trends;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.History;
 using Orca.Hosting.History;
+using Orca.Outputs.Views;
 using Orca.Results.Text;
-using Orca.Results.Trends;
-using Orca.Results.Views;
 
 namespace Orca.Dashboard.Pages;
 

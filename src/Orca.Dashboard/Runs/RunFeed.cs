@@ -6,8 +6,8 @@ using System.Text.Json;
 using Orca.Dashboard.Access;
 using Orca.Dashboard.Pages;
 using Orca.Hosting;
+using Orca.Outputs.Files.Page;
 using Orca.Plans;
-using Orca.Results.Files.Page;
 using Orca.Results.Text;
 
 namespace Orca.Dashboard.Runs;

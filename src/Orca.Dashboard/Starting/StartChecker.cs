@@ -8,9 +8,9 @@ using Orca.Hosting.History;
 using Orca.Hosting.HttpFiles;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Sources;
+using Orca.Outputs.Files;
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Results.Files;
 using Orca.Results.Text;
 using Orca.Runs;
 

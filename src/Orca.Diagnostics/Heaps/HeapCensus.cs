@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
+using Orca.Analysis.Leaks;
 using Orca.Results;
-using Orca.Results.Leaks;
 
 namespace Orca.Diagnostics.Heaps;
 

@@ -1,5 +1,5 @@
+using Orca.Analysis.Leaks;
 using Orca.Diagnostics.Model;
-using Orca.Results.Leaks;
 
 namespace Orca.Diagnostics.Heaps;
 

@@ -1,8 +1,8 @@
+using Orca.Analysis.Leaks;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Processes;
 using Orca.Plans;
-using Orca.Results.Leaks;
 
 namespace Orca.Diagnostics.Heaps;
 

@@ -2,10 +2,10 @@ using System.Diagnostics.Tracing;
 using System.Net.Sockets;
 using Microsoft.Diagnostics.NETCore.Client;
 using Microsoft.Diagnostics.Tracing.Parsers;
+using Orca.Analysis.Leaks;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Processes;
 using Orca.Measurement;
-using Orca.Results.Leaks;
 using Orca.Results.Text;
 
 namespace Orca.Diagnostics.Heaps;

@@ -1,5 +1,5 @@
+using Orca.Analysis.Leaks;
 using Orca.Diagnostics.Heaps;
-using Orca.Results.Leaks;
 using Orca.Swarm;
 
 namespace Orca.Diagnostics.Watching;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Orca.Analysis.Leaks;
 using Orca.Diagnostics.Heaps;
 using Orca.Diagnostics.Model;
-using Orca.Results.Leaks;
 
 namespace Orca.Diagnostics.Watching;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
+using Orca.Analysis.Leaks;
 using Orca.Diagnostics.EventPipe;
 using Orca.Diagnostics.Heaps;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Processes;
-using Orca.Results.Leaks;
 using Orca.Swarm;
 
 namespace Orca.Diagnostics.Watching;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using Orca.Analysis.Trends;
 using Orca.Results;
-using Orca.Results.Trends;
 
 namespace Orca.Elasticsearch;
 

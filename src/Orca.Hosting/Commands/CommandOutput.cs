@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Orca.Results.Views;
+using Orca.Outputs.Views;
 
 namespace Orca.Hosting.Commands;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
+using Orca.Analysis.Trends;
 using Orca.Plans;
 using Orca.Results.Text;
-using Orca.Results.Trends;
 
 namespace Orca.Hosting.History;
 

@@ -1,5 +1,5 @@
+using Orca.Analysis.Trends;
 using Orca.Results.Text;
-using Orca.Results.Trends;
 
 namespace Orca.Hosting.History;
 

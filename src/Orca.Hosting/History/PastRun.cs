@@ -1,7 +1,8 @@
+using Orca.Analysis.Trends;
+using Orca.Outputs.Files;
+using Orca.Outputs.Files.Page;
 using Orca.Results;
 using Orca.Results.Files;
-using Orca.Results.Files.Page;
-using Orca.Results.Trends;
 
 namespace Orca.Hosting.History;
 

@@ -2,11 +2,11 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
+using Orca.Analysis.Capacity;
+using Orca.Analysis.Comparing;
+using Orca.Analysis.Leaks;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Capacity;
-using Orca.Results.Comparing;
-using Orca.Results.Files;
-using Orca.Results.Leaks;
 using Orca.Results.Text;
 
 namespace Orca.Hosting.History;

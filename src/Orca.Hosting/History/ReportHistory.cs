@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orca.Outputs.Files;
 using Orca.Results;
 using Orca.Results.Files;
 

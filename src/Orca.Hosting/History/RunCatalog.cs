@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Orca.Analysis.Trends;
 using Orca.Plans;
 using Orca.Results.Text;
-using Orca.Results.Trends;
 
 namespace Orca.Hosting.History;
 

@@ -1,8 +1,8 @@
 using Orca.Measurement;
+using Orca.Outputs.Console;
+using Orca.Outputs.Views;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Results.Text;
-using Orca.Results.Views;
 
 namespace Orca.Hosting.Leaders;
 

@@ -1,6 +1,6 @@
+using Orca.Outputs.Views;
 using Orca.Results;
 using Orca.Results.Text;
-using Orca.Results.Views;
 
 namespace Orca.Hosting.Live;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Orca.Outputs.Console;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Results.Series;
 
 namespace Orca.Hosting.Live;

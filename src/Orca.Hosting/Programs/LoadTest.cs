@@ -19,9 +19,9 @@ using Orca.Hosting.Leaders;
 using Orca.Hosting.Programs;
 using Orca.Hosting.Series;
 using Orca.Isolation;
+using Orca.Outputs.Console;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Swarm;
 
 namespace Orca;

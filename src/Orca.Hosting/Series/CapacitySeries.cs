@@ -1,8 +1,8 @@
+using Orca.Analysis.Capacity;
 using Orca.Hosting.Leaders;
+using Orca.Outputs.Console;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Capacity;
-using Orca.Results.Console;
 using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;

@@ -1,8 +1,8 @@
+using Orca.Analysis.Comparing;
 using Orca.Hosting.Leaders;
+using Orca.Outputs.Console;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Comparing;
-using Orca.Results.Console;
 using Orca.Results.Counts;
 using Orca.Results.Findings;
 using Orca.Results.Text;

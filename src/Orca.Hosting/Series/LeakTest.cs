@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Options;
+using Orca.Analysis.Leaks;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Watchers;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Leaks;
 using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Options;
+using Orca.Analysis.Comparing;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Services;
 using Orca.Hosting.Watchers;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Results.Comparing;
 using Orca.Runs;
 
 namespace Orca.Hosting.Series;

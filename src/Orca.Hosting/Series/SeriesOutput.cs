@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
+using Orca.Analysis.Answers;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Answers;
 using Orca.Results.Console;
-using Orca.Results.Files;
 using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;

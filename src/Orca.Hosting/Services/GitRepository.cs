@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
-using Orca.Results.Comparing;
+using Orca.Analysis.Comparing;
 using Orca.Runs.Workers.Child;
 
 namespace Orca.Hosting.Services;

@@ -1,4 +1,4 @@
-using Orca.Results.Comparing;
+using Orca.Analysis.Comparing;
 using Orca.Results.Text;
 
 namespace Orca.Hosting.Services;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Orca.Results.Comparing;
+using Orca.Analysis.Comparing;
 
 namespace Orca.Hosting.Services;
 

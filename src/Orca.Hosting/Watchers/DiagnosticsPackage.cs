@@ -1,12 +1,12 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using Microsoft.Extensions.Logging;
+using Orca.Analysis.Leaks;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.Services;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Leaks;
 
 namespace Orca.Hosting.Watchers;
 

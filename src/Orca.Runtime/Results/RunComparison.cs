@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Orca.Analysis.Comparing;
 using Orca.Plans;
-using Orca.Results.Comparing;
 
 namespace Orca.Results;
 

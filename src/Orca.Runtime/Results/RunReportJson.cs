@@ -57,7 +57,7 @@ public static class RunReportJson
 [JsonSerializable(typeof(RunInterval))]
 [JsonSerializable(typeof(RunEvent))]
 [JsonSerializable(typeof(TargetWork))]
-[JsonSerializable(typeof(Files.Page.StoredPage))]
+[JsonSerializable(typeof(Outputs.Files.Page.StoredPage))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class ReportJsonContext : JsonSerializerContext;
 

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Orca.Measurement.Wire;
+using Orca.Outputs.Console;
+using Orca.Outputs.Sinks;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Results.Merging;
 using Orca.Results.Reporting;
 using Orca.Results.Series;
-using Orca.Results.Sinks;
 using Orca.Swarm;
 
 namespace Orca.Runs;

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Orca.Analysis.Comparing;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Series;
 using Orca.Hosting.Services;
 using Orca.Plans;
-using Orca.Results.Comparing;
 using Orca.Runs.Workers.Child;
 using Orca.Tool.Reports;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
+using Orca.Analysis.Comparing;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Series;
 using Orca.Results;
-using Orca.Results.Comparing;
 using Orca.Results.Counts;
 using Orca.Results.Statistics;
 using Orca.Tool.Reports;

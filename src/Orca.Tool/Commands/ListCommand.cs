@@ -2,7 +2,7 @@ using System.CommandLine;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Sources;
-using Orca.Results.Views;
+using Orca.Outputs.Views;
 using Orca.Tool.Output;
 using Orca.Tool.Translating;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Orca.Hosting.Commands;
+using Orca.Outputs.Files;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;

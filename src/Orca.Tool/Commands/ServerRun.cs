@@ -5,6 +5,8 @@ using System.Text.Json.Nodes;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Live;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;

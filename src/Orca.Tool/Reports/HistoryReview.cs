@@ -1,6 +1,6 @@
+using Orca.Analysis.Trends;
 using Orca.Hosting.History;
 using Orca.Results.Text;
-using Orca.Results.Trends;
 using Orca.Tool.Output;
 
 namespace Orca.Tool.Reports;

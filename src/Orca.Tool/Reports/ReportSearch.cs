@@ -1,6 +1,6 @@
+using Orca.Analysis.Comparing;
 using Orca.Hosting;
 using Orca.Results;
-using Orca.Results.Comparing;
 using Orca.Results.Files;
 
 namespace Orca.Tool.Reports;

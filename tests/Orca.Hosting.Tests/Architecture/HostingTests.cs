@@ -50,7 +50,7 @@ public sealed class HostingTests
             where method.HasBody
 
             // It also prepares the console on Windows.
-            where method.FullName is not ("Orca.LoadTest Orca.LoadTest::Create(System.String[])" or "System.Void Orca.Results.Console.Terminal::Prepare()")
+            where method.FullName is not ("Orca.LoadTest Orca.LoadTest::Create(System.String[])" or "System.Void Orca.Outputs.Console.Terminal::Prepare()")
             from instruction in method.Body.Instructions
             let called = (instruction.Operand as MethodReference)?.FullName
             where called is not null && calls.Any(call => called.Contains(call, StringComparison.Ordinal))

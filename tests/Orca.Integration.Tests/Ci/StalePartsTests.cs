@@ -53,7 +53,7 @@ public sealed class StalePartsTests : IDisposable
 
     [Theory]
     [InlineData("src/Orca.Diagnostics/Heaps/HeapWeight.cs", "leaks")]
-    [InlineData("src/Orca.Runtime/Results/Leaks/LeakSearch.cs", "leaks")]
+    [InlineData("src/Orca.Runtime/Analysis/Leaks/LeakSearch.cs", "leaks")]
     [InlineData("src/Orca.Runtime/Execution/Logins/Token.cs", "real-apps tokens")]
     [InlineData("src/Orca.Runtime/Results/Counts/CountJudge.cs", "work")]
     [InlineData("src/Orca.Runtime/Runs/Leader.cs", "all")]

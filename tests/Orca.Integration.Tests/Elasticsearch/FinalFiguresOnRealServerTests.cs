@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Orca.Analysis.Trends;
 using Orca.Elasticsearch;
 using Orca.Hosting;
 using Orca.Results;
-using Orca.Results.Trends;
 using Orca.TestKit;
 using Orca.Tests.Runs;
 

@@ -1,7 +1,7 @@
 using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Profiles;
 using Orca.TestKit;
 using static Microsoft.Playwright.Assertions;

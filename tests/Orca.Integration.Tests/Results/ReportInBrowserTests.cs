@@ -1,6 +1,6 @@
 using Microsoft.Playwright;
+using Orca.Outputs.Files.Page;
 using Orca.Results;
-using Orca.Results.Files.Page;
 using Orca.TestKit;
 
 namespace Orca.Tests.Results;

@@ -1,6 +1,6 @@
+using Orca.Analysis.Comparing;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Comparing;
 
 namespace Orca.Tests.Oracles;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using Orca.Outputs.Console;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Results.Text;
 using Orca.TestKit;
 

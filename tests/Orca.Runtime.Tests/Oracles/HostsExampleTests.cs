@@ -1,6 +1,6 @@
+using Orca.Outputs.Views;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Views;
 
 namespace Orca.Tests.Oracles;
 

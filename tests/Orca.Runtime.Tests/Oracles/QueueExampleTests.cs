@@ -1,7 +1,7 @@
+using Orca.Analysis.Capacity;
+using Orca.Analysis.Trends;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Capacity;
-using Orca.Results.Trends;
 
 namespace Orca.Tests.Oracles;
 

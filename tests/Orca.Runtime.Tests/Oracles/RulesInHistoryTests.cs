@@ -1,5 +1,5 @@
+using Orca.Analysis.Trends;
 using Orca.Results;
-using Orca.Results.Trends;
 
 namespace Orca.Tests.Oracles;
 

@@ -1,6 +1,6 @@
+using Orca.Analysis.Comparing;
+using Orca.Outputs.Views;
 using Orca.Results;
-using Orca.Results.Comparing;
-using Orca.Results.Views;
 using Orca.TestKit;
 
 namespace Orca.Tests.Oracles;

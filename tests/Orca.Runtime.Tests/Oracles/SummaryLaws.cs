@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
+using Orca.Analysis.Answers;
+using Orca.Outputs.Views;
 using Orca.Results;
-using Orca.Results.Answers;
-using Orca.Results.Views;
 
 namespace Orca.Tests.Oracles;
 

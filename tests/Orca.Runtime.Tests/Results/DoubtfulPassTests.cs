@@ -1,7 +1,7 @@
+using Orca.Analysis.Capacity;
 using Orca.Measurement;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Results.Capacity;
 using Orca.TestKit;
 using Orca.Tests.Oracles;
 

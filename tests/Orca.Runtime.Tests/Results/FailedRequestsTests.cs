@@ -1,13 +1,13 @@
 using Orca.Measurement;
 using Orca.Measurement.Wire;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
+using Orca.Outputs.Files.Page;
+using Orca.Outputs.Views;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
-using Orca.Results.Files.Page;
 using Orca.Results.Text;
-using Orca.Results.Views;
 
 namespace Orca.Tests.Results;
 

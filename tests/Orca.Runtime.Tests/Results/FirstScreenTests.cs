@@ -1,7 +1,7 @@
 using System.Net;
+using Orca.Outputs.Files.Page;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Results.Files.Page;
 using Orca.Results.Text;
 using Orca.TestKit;
 

@@ -1,7 +1,7 @@
 using Orca.Measurement;
+using Orca.Outputs.Console;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
 
 namespace Orca.Tests.Results;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Orca.Measurement;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Series;
 
 namespace Orca.Tests.Results;

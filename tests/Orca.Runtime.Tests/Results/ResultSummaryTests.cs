@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
+using Orca.Analysis.Answers;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
+using Orca.Outputs.Files.Page;
+using Orca.Outputs.Views;
 using Orca.Results;
-using Orca.Results.Answers;
-using Orca.Results.Console;
-using Orca.Results.Files;
-using Orca.Results.Files.Page;
 using Orca.Results.Text;
-using Orca.Results.Views;
 using Orca.TestKit;
 using Orca.Tests.Oracles;
 

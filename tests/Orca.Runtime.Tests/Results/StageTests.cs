@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
+using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 using Orca.Tests.Oracles;
 

@@ -1,10 +1,10 @@
 using System.Text;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
+using Orca.Outputs.Files.Page;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
-using Orca.Results.Files.Page;
 using Orca.Tests.Oracles;
 
 namespace Orca.Tests.Results;

@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
 using Orca.Measurement;
 using Orca.Measurement.Wire;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
+using Orca.Outputs.Files.Page;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
-using Orca.Results.Files.Page;
 using Orca.Results.Text;
 using Orca.TestKit;
 

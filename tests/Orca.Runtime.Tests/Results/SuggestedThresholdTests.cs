@@ -1,7 +1,7 @@
 using Orca.Measurement;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
 
 namespace Orca.Tests.Results;
 
@@ -114,7 +114,7 @@ public sealed class SuggestedThresholdTests
 
         var report = run.Finish(1);
         await JUnitFile.WriteAsync(report, junit, TestContext.Current.CancellationToken);
-        await Orca.Results.Files.Page.ReportPage.WriteAsync(report, page, TestContext.Current.CancellationToken);
+        await Orca.Outputs.Files.Page.ReportPage.WriteAsync(report, page, TestContext.Current.CancellationToken);
 
         Assert.Equal("errors was 0.1001%. It must be less than 0.1%.", report.Sentence.Text);
         Assert.Matches(@"errors < 0\.1% +0\.1001%", string.Join('\n', new ConsoleSummary(report, new(false), 100).Write(quiet: false)));

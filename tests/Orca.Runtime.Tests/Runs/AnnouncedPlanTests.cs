@@ -1,6 +1,6 @@
+using Orca.Analysis.Capacity;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Capacity;
 using Orca.TestKit;
 using Orca.Tests.Results;
 using Orca.Tests.Simulation;

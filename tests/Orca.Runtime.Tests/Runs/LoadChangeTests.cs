@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Orca.Outputs.Files.Page;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files.Page;
 using Orca.Runs;
 using Orca.TestKit;
 using Orca.Tests.Simulation;

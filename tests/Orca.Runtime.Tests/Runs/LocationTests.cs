@@ -1,7 +1,7 @@
+using Orca.Outputs.Views;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Text;
-using Orca.Results.Views;
 using Orca.Tests.Simulation;
 
 namespace Orca.Tests.Runs;

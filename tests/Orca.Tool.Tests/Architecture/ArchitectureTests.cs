@@ -19,7 +19,9 @@ public sealed partial class ArchitectureTests
         ["Execution"] = ["Plans", "Measurement"],
         ["Swarm"] = ["Plans", "Packages"],
         ["Results"] = ["Plans", "Packages", "Measurement"],
-        ["Runs"] = ["Plans", "Packages", "Isolation", "Measurement", "Execution", "Swarm", "Results"],
+        ["Outputs"] = ["Plans", "Packages", "Measurement", "Results"],
+        ["Analysis"] = ["Plans", "Packages", "Measurement", "Results", "Outputs"],
+        ["Runs"] = ["Plans", "Packages", "Isolation", "Measurement", "Execution", "Swarm", "Results", "Outputs"],
     };
 
     /// <summary>The only subfolders that use each other: a user has requests and streams, and they report to it.</summary>
@@ -52,16 +54,16 @@ public sealed partial class ArchitectureTests
             (["Diagnosing"], ["Text"]),
             (["Findings"], ["Text", "Counts", "Queues", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing"]),
             (["Reporting"], ["Text", "Queues", "Series", "Merging", "Facts", "Thresholds", "Verdicts", "Diagnosing", "Findings"]),
-            (["Trends"], ["Text", "Counts"]),
             (["Profiles"], []),
-            (["Views"], ["Text", "Counts", "Profiles"]),
-            (["Files"], ["Text", "Counts", "Series", "Merging", "Profiles", "Views"]),
-            (["Console"], ["Text", "Series", "Views"]),
-            (["Sinks"], ["Series", "Merging", "Counts", "Findings", "Files"]),
-            (["Answers"], ["Text", "Views", "Files", "Console"]),
-            (["Comparing"], ["Text", "Counts", "Findings", "Profiles", "Views", "Files", "Statistics", "Answers"]),
-            (["Capacity"], ["Text", "Facts", "Thresholds", "Views", "Files", "Console", "Statistics", "Answers", "Comparing"]),
-            (["Leaks"], ["Text", "Views", "Files", "Statistics", "Answers", "Comparing"]),
+        ],
+        ["Outputs"] = [(["Views"], []), (["Files"], ["Views"]), (["Console"], ["Views"]), (["Sinks"], ["Files"])],
+        ["Analysis"] =
+        [
+            (["Trends"], []),
+            (["Answers"], []),
+            (["Comparing"], ["Answers"]),
+            (["Capacity"], ["Answers", "Comparing"]),
+            (["Leaks"], ["Answers", "Comparing"]),
         ],
     };
 
@@ -85,8 +87,7 @@ public sealed partial class ArchitectureTests
     public void Dependencies_BetweenRuntimeFolders_AreAllowed() =>
         Faults.None(
             from use in All
-            where use.From.Folder != use.To.Folder
-            where !Allowed.TryGetValue(use.From.Folder, out var allowed) || (use.To.Folder != Root && !allowed.Contains(use.To.Folder))
+            where IsForbidden(use) && !Exceptions.Contains((use.From.Type, use.To.Subfolder))
             select $"{use.From.Folder} → {use.To.Folder}: {use.Member} uses {use.To.Type}");
 
     [Fact]
@@ -124,7 +125,8 @@ public sealed partial class ArchitectureTests
 
     [Fact]
     public void Exceptions_Each_IsStillNeeded() =>
-        Assert.Empty(Exceptions.Except(All.Where(BreaksTheOrder).Select(use => (use.From.Type, use.To.Subfolder))));
+        Assert.Empty(Exceptions.Except(
+            from use in All where IsForbidden(use) || BreaksTheOrder(use) select (use.From.Type, use.To.Subfolder)));
 
     [Fact]
     public void Layers_Each_MayUseOnlyEarlierOnes() =>
@@ -137,6 +139,10 @@ public sealed partial class ArchitectureTests
     [Fact]
     public void PublicApi_OfTheRuntime_HasNoNuGetTypes() =>
         Assert.DoesNotContain("NuGet.", PublicApi.Of(typeof(Problem).Assembly));
+
+    private static bool IsForbidden(Use use) =>
+        use.From.Folder != use.To.Folder
+        && (!Allowed.TryGetValue(use.From.Folder, out var allowed) || (use.To.Folder != Root && !allowed.Contains(use.To.Folder)));
 
     private static bool BreaksTheOrder(Use use) =>
         use.From.Folder == use.To.Folder && use.To.Subfolder != Root && Layers.TryGetValue(use.From.Folder, out var layers)
@@ -171,6 +177,9 @@ public sealed partial class ArchitectureTests
         {
             // A load test in one file needs only 'using Orca;'.
             ["Orca"] => new(type.Name == "Load" ? "Plans" : Root, Root, type.Name),
+
+            // Public types keep the namespace that they were released in.
+            ["Orca", "Results", ("Files" or "Console") and var released] => new("Outputs", released, type.Name),
             ["Orca", var folder, .. var below] => new(folder, below.FirstOrDefault(Root), type.Name),
             _ => null,
         };

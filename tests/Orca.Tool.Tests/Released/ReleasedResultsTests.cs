@@ -1,8 +1,8 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Orca.Analysis.Answers;
 using Orca.Results;
-using Orca.Results.Answers;
 using Orca.TestKit;
 using Orca.Tests.Tool;
 

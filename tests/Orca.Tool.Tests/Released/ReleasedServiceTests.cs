@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
+using Orca.Analysis.Comparing;
 using Orca.Results;
-using Orca.Results.Comparing;
 using Orca.Results.Counts;
 using Orca.Swarm;
 using Orca.TestKit;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Orca.Analysis.Answers;
+using Orca.Analysis.Leaks;
 using Orca.Results;
-using Orca.Results.Answers;
-using Orca.Results.Leaks;
 using Orca.Results.Merging;
 using Orca.TestKit;
 using Orca.Tests.Tool;

@@ -1,8 +1,8 @@
 using Orca.Measurement;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
 using Orca.Results.Reporting;
 
 namespace Orca.Runs.Workers;

@@ -1,7 +1,7 @@
+using Orca.Analysis.Answers;
+using Orca.Analysis.Comparing;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Answers;
-using Orca.Results.Comparing;
 using Orca.Results.Counts;
 using static Orca.Results.TableAccess;
 using static Orca.Tests.Results.CountedRuns;

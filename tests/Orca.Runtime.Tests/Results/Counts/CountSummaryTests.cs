@@ -1,6 +1,6 @@
+using Orca.Analysis.Answers;
+using Orca.Analysis.Comparing;
 using Orca.Results;
-using Orca.Results.Answers;
-using Orca.Results.Comparing;
 using Orca.Results.Counts;
 using Orca.TestKit;
 using Orca.Tests.Oracles;

@@ -1,10 +1,10 @@
+using Orca.Outputs.Files;
+using Orca.Outputs.Sinks;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Counts;
-using Orca.Results.Files;
 using Orca.Results.Merging;
-using Orca.Results.Sinks;
 using static Orca.Tests.Results.CountedRuns;
 
 namespace Orca.Tests.Results;

@@ -2,13 +2,13 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Time.Testing;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
+using Orca.Outputs.Files.Page;
+using Orca.Outputs.Sinks;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
-using Orca.Results.Files.Page;
 using Orca.Results.Findings;
-using Orca.Results.Sinks;
 using Orca.Tests.Oracles;
 
 namespace Orca.Tests.Results.Diagnosing;

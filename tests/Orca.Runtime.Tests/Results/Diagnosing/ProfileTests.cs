@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Orca.Analysis.Comparing;
+using Orca.Outputs.Console;
+using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Comparing;
-using Orca.Results.Console;
-using Orca.Results.Files;
 using Orca.Results.Profiles;
 using Orca.TestKit;
 using Orca.Tests.Oracles;

@@ -2,7 +2,7 @@ using System.IO.Pipes;
 using System.Runtime.InteropServices;
 using Orca.Execution.Engine;
 using Orca.Execution.Warmup;
-using Orca.Results.Console;
+using Orca.Outputs.Console;
 
 namespace Orca.Runs.Workers.Child;
 

@@ -1,0 +1,210 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Orca.Analysis.Comparing;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
+using Orca.Results;
+using Orca.Results.Facts;
+using Orca.Results.Text;
+using Orca.Results.Thresholds;
+
+namespace Orca.Analysis.Capacity;
+
+/// <summary>Makes the plan of a trial from one scenario and some conditions, and judges its report.</summary>
+internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Threshold> Conditions)
+{
+    private const string DefaultTime = "p99 < 1s";
+    private const string DefaultActiveTime = "active.p99 < 1s";
+    private const double WarmUpShare = 0.2;
+
+    // The share of a limit up to which the drones' own delay doesn't make them the bottleneck.
+    private const double SmallDelay = 0.1;
+
+    /// <summary>Gets the name of the time that trials show.</summary>
+    public string P99Name => this switch
+    {
+        { Queue: { } queue } => $"delivery.{queue}.p99",
+        { IsAboutActive: true } => "active.p99",
+        _ => "p99",
+    };
+
+    /// <summary>Gets the queue whose deliveries trials show: the first that a condition names, or else the plan's first.</summary>
+    public string? Queue { get; private init; }
+
+    private bool IsAboutActive => Conditions.Any(condition => condition.Statistic.OfActive);
+
+    /// <summary>Gets whether the last condition is the one that Orca adds if no other is about time.</summary>
+    private bool HasDefaultTime { get; init; }
+
+    /// <summary>Chooses the scenario and the conditions. Without any, the plan's thresholds apply, as far as they hold at any rate.</summary>
+    public static Outcome<TrialRules> Create(RunPlan plan, string? name, string? until)
+    {
+        name ??= plan.Scenarios.Except(ConsumerScenarios.Find(plan, plan.Scenarios)).ToList() is [var sender] ? sender.Name : null;
+        string[] names = [.. plan.Scenarios.Select(known => known.Name)];
+        if (plan.Scenarios.Where(known => known.Name == (name ?? known.Name)).ToList() is not [var scenario])
+        {
+            return name is null
+                ? new Problem($"A search needs one scenario, but the plan has {names.Length}: {string.Join(", ", names)}.") { Advice = "Choose one with --scenario." }
+                : new Problem($"The plan has no scenario '{Redaction.ForDisplay(name)}'.") { Advice = NearestName.Advice(name, names) };
+        }
+
+        List<Threshold> conditions = until is not null ? [] : [.. plan.Thresholds.Where(threshold => FindFault(threshold, scenario) is null).Select(threshold => threshold with { Abort = false, After = default })];
+        var needsTime = until is null && !conditions.Exists(condition => StatisticText.IsTime(condition.Statistic));
+        string[] defaults = needsTime ? [DefaultTime] : [];
+        foreach (var text in until is null ? defaults : Commas().Split(until))
+        {
+            if (!ThresholdText.Parse(PlainText.OneLine(text).Trim()).TryGet(out var condition, out var problems))
+            {
+                return problems;
+            }
+
+            if (FindFault(condition, scenario) is { } fault)
+            {
+                return new Problem($"The condition '{condition.Text}' {fault}.") { Advice = "Write conditions such as \"p99 < 200ms, errors < 0.1%\"." };
+            }
+
+            conditions.Add(condition);
+        }
+
+        return new TrialRules(scenario, [.. conditions]) { HasDefaultTime = needsTime, Queue = ChooseQueue(plan, conditions) };
+    }
+
+    /// <summary>Returns the time that <see cref="P99Name"/> names.</summary>
+    public double? P99Of(CapacityTrial trial) => Queue is null ? trial.P99 : trial.DeliveryP99;
+
+    /// <summary>Returns rules whose default condition leaves out think time, once a trial has thought; otherwise null.</summary>
+    /// <remarks>A search doesn't begin with them, because drones before 2.2 reject a plan with that statistic.</remarks>
+    public TrialRules? LeaveOutThinking(RunReport report) =>
+        HasDefaultTime && report.Scenarios[0].Measured.Active is not null
+        && ThresholdText.Parse(DefaultActiveTime).TryGet(out var active, out _)
+            ? new(Scenario, Conditions.SetItem(Conditions.Length - 1, active)) { Queue = Queue }
+            : null;
+
+    public RunPlan CreatePlan(RunPlan plan, RateSearch search, CapacityTrial trial)
+    {
+        var warmUp = plan.WarmUp > TimeSpan.Zero ? plan.WarmUp : TimeSpan.FromMilliseconds(Math.Floor(WarmUpShare * search.Length.TotalMilliseconds));
+        ImmutableArray<LoadStage> load = [new RateStage(trial.Rate, trial.Rate, warmUp + search.LengthOf(trial))];
+        var users = ScenarioReader.MaxUsersUnder(Scenario, load);
+        var searched = Scenario with { Load = load, MaxUsers = users, StartAfter = search.Pause, Pace = default };
+
+        // The receivers of queues stay, and use the pause for what an earlier trial has left.
+        var receivers = ConsumerScenarios.Find(plan, [searched, .. plan.Scenarios.Where(other => other.Name != Scenario.Name)])
+            .Select(other => Hold(other, searched.End)).ToList();
+        var conditions = receivers.Count == 0 ? Conditions : [.. Conditions.Select(WithoutReceivers)];
+        return plan with { WarmUp = search.Pause + warmUp, Thresholds = conditions, Scenarios = [searched, .. receivers] };
+    }
+
+    public CapacityTrial Judge(CapacityTrial trial, RunReport report)
+    {
+        var work = report.Scenarios[0].Measured;
+        trial = trial with
+        {
+            P99 = ((IsAboutActive ? work.Active : null) ?? work.Response)?.P99,
+            DeliveryP99 = report.Queues?.FirstOrDefault(queue => queue.Name == Queue)?.Delay?.P99,
+            Failed = Failures.Of(report.Scenarios[0]).Worst.Share,
+            Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
+            RunId = report.RunId,
+            Diagnosis = report.Diagnosis is { Traces: not null } watched ? watched : null,
+            Saturation = report.Remarks.FirstOrDefault(remark => remark.Code == "machine-full")?.Text,
+            Slowest = NameSlowest(report),
+        };
+        if (!report.LoadChanges.IsEmpty)
+        {
+            return trial with { Verdict = Verdict.Invalid, Reason = "The load was changed by hand." };
+        }
+
+        if (OwnLimit.Find(report) is { } limit)
+        {
+            return trial with { Verdict = Verdict.Invalid, Reason = limit.Text, MetLimit = limit.Owner };
+        }
+
+        var reasons = report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report));
+        var grown = (report.Queues ?? []).Where(queue => queue.IsGrowing).Select(DescribeGrowth).FirstOrDefault();
+        var reason = reasons.Append(grown).OfType<VerdictReason>().MaxBy(found => found.Verdict);
+        return trial with
+        {
+            Verdict = reason?.Verdict ?? Verdict.Passed,
+            Reason = reason switch
+            {
+                { Verdict: Verdict.Invalid } => $"{reason.Text} {reason.Advice}".TrimEnd(),
+                { Drones.IsEmpty: false } =>
+                    Phrases.Join(report.Remarks.FirstOrDefault(one => one.Drones == reason.Drones)?.Text, reason.Text),
+                _ => reason?.Text,
+            },
+        };
+    }
+
+    private string? NameSlowest(RunReport report)
+    {
+        var endpoints = report.Scenarios[0].Measured.Endpoints;
+        var hasFailedTime = report.Thresholds.Any(limit => limit is { Passed: false, Unit: "ms" });
+        return Queue is null && endpoints.Length > 1 && hasFailedTime ? RequestText.Slowest(endpoints) : null;
+    }
+
+    private static string? ChooseQueue(RunPlan plan, List<Threshold> conditions) =>
+        plan.Queues.Select(queue => queue.Name).MaxBy(name => conditions.Exists(condition => condition.Statistic.Name == name));
+
+    private static Scenario Hold(Scenario receivers, TimeSpan length)
+    {
+        var users = ConsumerScenarios.CountUsers(receivers);
+
+        // A scenario with one iteration for each user may be no consumer, but an import that must not repeat.
+        var stage = ConsumerScenarios.HasOneIterationEach(receivers)
+            ? receivers.Load[0] with { Duration = receivers.Load[0].Duration + length }
+            : new UsersStage(users, users, length);
+        return receivers with { Load = [stage], StartAfter = default };
+    }
+
+    // The iteration of a listener is as long as the trial.
+    private Threshold WithoutReceivers(Threshold condition)
+    {
+        var text = $"'{Scenario.Name}' {SwarmPrefix().Replace(condition.Text, "")}";
+        var isOfAll = condition is { Scenario: JudgedWork.SwarmName, Step: null, Statistic.Of: null };
+        return isOfAll && ThresholdText.Parse(text).TryGet(out var own, out _) ? own : condition;
+    }
+
+    private static VerdictReason DescribeGrowth(QueueStatistics queue) => new()
+    {
+        Verdict = Verdict.Failed,
+        Text = $"The backlog of '{queue.Name}' grew to {Figures.Count(queue.PeakBacklog, "message")}.",
+    };
+
+    private static string? FindFault(Threshold condition, Scenario scenario) =>
+        condition.Scenario != scenario.Name && condition.Scenario != JudgedWork.SwarmName ? $"isn't about the scenario '{scenario.Name}'"
+        : condition.Stage is not null ? "names a stage, but a search replaces the stages"
+        : condition is { Statistic: { Kind: StatisticKind.Rate or StatisticKind.Count, Ok: not false } } || (condition is { InPercent: false, Operator: ">" or ">=" } && ThresholdJudge.IsAmount(condition.Statistic))
+            ? "depends on the rate, which the search changes"
+        : condition.Operator is ">" or ">=" && (StatisticText.IsTime(condition.Statistic)
+            || condition.Statistic.Kind is StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.StreamErrors)
+            ? "must say what a trial has to meet, not when to stop"
+        : null;
+
+    private static VerdictReason? Weigh(VerdictReason reason, CapacityTrial trial, RunReport report) => report.Thresholds.FirstOrDefault(threshold => threshold.Text == reason.Threshold) switch
+    {
+        // A rare step needn't occur in so short a trial.
+        { Value: null } when trial.Kind == TrialKind.Recover => null,
+
+        // A search closes in on the limit, where any delay of the drones leaves a threshold undecided.
+        { Undecided: true, Unknown: false, Unit: "ms", Margin: > -SmallDelay } close when report.Totals.Lateness?.P99 < SmallDelay * close.Limit =>
+            new() { Verdict = Verdict.Failed, Text = $"{close.Subject} was {Figures.Value(close)}." },
+        _ => reason,
+    };
+
+    // A status such as 429 doesn't fail an iteration, but a target that rejects requests doesn't take them.
+    private VerdictReason? FindRejections(RunReport report)
+    {
+        var overall = Conditions.Where(condition => condition.Step is null).ToLookup(condition => condition.Statistic.Kind);
+        var requests = Failures.Of(report.Scenarios[0])[new(FailureSource.Requests)];
+        var allowed = overall[StatisticKind.Errors].Select(limit => limit.InPercent ? limit.Value * requests.All : limit.Value).DefaultIfEmpty(FailedWork.DefaultLimit * requests.All).Min();
+        return overall.Contains(StatisticKind.HttpErrors) || requests.Failed <= allowed
+            ? null
+            : new() { Verdict = Verdict.Failed, Text = $"{Figures.Percent(requests.Share)} of the requests failed ({RequestText.ListResponses(RequestText.OfSteps(report))})." };
+    }
+
+    [GeneratedRegex(@"^swarm\s+", RegexOptions.IgnoreCase)]
+    private static partial Regex SwarmPrefix();
+
+    // Not those in a quoted name or in a number.
+    [GeneratedRegex(@"((?<!\d),|,(?!\d))(?=[^']*('[^']*'[^']*)*$)", RegexOptions.ExplicitCapture)]
+    private static partial Regex Commas();
+}

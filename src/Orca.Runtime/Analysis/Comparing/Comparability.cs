@@ -1,0 +1,41 @@
+using Orca.Results;
+using Orca.Results.Text;
+
+namespace Orca.Analysis.Comparing;
+
+/// <summary>Finds reasons why runs can't be compared. Each method returns null if there is none.</summary>
+internal static class Comparability
+{
+    public static string? FindObstacle(IReadOnlyList<RunReport> baseline, IReadOnlyList<RunReport> candidate)
+    {
+        RunReport[] all = [.. baseline, .. candidate];
+        return baseline.Count == 0 || candidate.Count == 0 ? "Each side needs at least one complete run."
+            : all.GroupBy(run => (run.RunId, run.StartTime)).FirstOrDefault(same => same.Count() > 1) is { } twice ? $"Run {twice.Key.RunId} is given twice."
+            : all.Select(run => FindFlaw(run) ?? FindDifference(all[0], run)).FirstOrDefault(reason => reason is not null) ?? FindBrokenBaseline(baseline);
+    }
+
+    /// <summary>Finds why a run says nothing about its target.</summary>
+    public static string? FindFlaw(RunReport run) =>
+        run.Verdict is Verdict.Aborted or Verdict.Invalid ? $"Run {run.RunId} is {run.Verdict.ToString().ToLowerInvariant()}: {run.Sentence}"
+        : run.Reasons.FirstOrDefault(reason => reason is { Verdict: Verdict.Invalid, Threshold: null }) is { } gap ? $"Run {run.RunId} didn't deliver its load: {gap.Text}"
+        : OwnLimit.Find(run) is { } limit ? $"Run {run.RunId} met a limit that isn't the target's: {limit.Text}"
+        : !run.LoadChanges.IsEmpty ? $"The load of run {run.RunId} was changed by hand."
+        : run.Scenarios.All(scenario => Failures.Of(scenario).Worst.All == 0) ? $"Run {run.RunId} measured nothing."
+        : null;
+
+    /// <summary>Finds what differs between two runs, other than their target.</summary>
+    public static string? FindDifference(RunReport one, RunReport other) =>
+        PlanFingerprint.FindDifference(one.Plan, other.Plan) is { } setting ? $"Runs {one.RunId} and {other.RunId} have different plans: {setting}."
+        : DescribeDrones(one) != DescribeDrones(other) ? $"Run {one.RunId} had {DescribeDrones(one)}, but run {other.RunId} had {DescribeDrones(other)}."
+        : null;
+
+    /// <summary>Two targets that are both down must not pass as the same.</summary>
+    public static string? FindBrokenBaseline(IReadOnlyList<RunReport> baseline) =>
+        baseline.FirstOrDefault(MostlyFailed) is { } run ? $"The baseline mostly fails in run {run.RunId}: {run.Sentence.Text}" : null;
+
+    /// <summary>Returns whether more than half of any scenario failed.</summary>
+    public static bool MostlyFailed(RunReport run) => run.Scenarios.Any(scenario => Failures.Of(scenario).Worst.IsMost);
+
+    private static string DescribeDrones(RunReport run) => string.Join(" and ", run.Drones.Where(drone => drone.Rank is not null).CountBy(drone => drone.Processors).OrderBy(kind => kind.Key)
+        .Select(kind => $"{Figures.Count(kind.Value, "drone")} with {Figures.Count(kind.Key, "CPU")}").DefaultIfEmpty("no drones"));
+}

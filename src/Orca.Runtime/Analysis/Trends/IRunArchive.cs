@@ -1,0 +1,15 @@
+namespace Orca.Analysis.Trends;
+
+/// <summary>Reads the runs that leaders have stored. Orca.Elasticsearch implements it for Orca.Dashboard.</summary>
+/// <remarks>A problem is one sentence that anyone may see.</remarks>
+internal interface IRunArchive
+{
+    /// <summary>Lists all finished runs. Calls must not overlap.</summary>
+    Task<ArchivedRuns> ListAsync(CancellationToken ct);
+
+    /// <summary>Reads the figures of some runs, by their ID. Thread-safe.</summary>
+    Task<Outcome<Dictionary<string, List<FinalFigures>>>> ReadAsync(IReadOnlyCollection<string> runIds, CancellationToken ct);
+}
+
+/// <summary>The runs that could be read, and why there are no others.</summary>
+internal sealed record ArchivedRuns(IReadOnlyList<RunSummary> Runs, Problem? Problem = null);
