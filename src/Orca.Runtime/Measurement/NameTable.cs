@@ -72,7 +72,12 @@ internal sealed class NameTable(Func<string, string> mask, int cap = NameTable.C
         return isFull && !_reserved.GetAlternateLookup<ReadOnlySpan<char>>().Contains(kept) ? Other : Add(name.ToString());
     }
 
-    public string NameOf(int number) => number == Other ? OtherName : _names[number];
+    public string NameOf(int number)
+    {
+        // Whatever showed the caller that the number is in use must be read before the names.
+        Volatile.ReadBarrier();
+        return number == Other ? OtherName : _names[number];
+    }
 
     private int Add(string given)
     {

@@ -356,6 +356,8 @@ internal sealed class ClosedLoadScheduler
 
     private bool Launch(ClosedUser user, long due = long.MaxValue)
     {
+        // Either this thread sees that the user is idle, or the user sees what the caller has just changed.
+        Interlocked.MemoryBarrier();
         var now = _run.Clock.Now;
         return !user.IsHeldBack && user.Source.HasWorkFor(user) && MayWork(user, now) && user.TryLaunch(Math.Min(due, now));
     }

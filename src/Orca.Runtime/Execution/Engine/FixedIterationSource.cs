@@ -101,7 +101,7 @@ internal sealed class PerUserIterationSource : FixedIterationSource
         _begun = [.. Users.Select((_, index) => Math.Max(0, begun.ElementAtOrDefault(index)))];
     }
 
-    public override bool HasWork => !_isClosed && Array.Exists(_begun, count => count < _each);
+    public override bool HasWork => !_isClosed && Enumerable.Range(0, _begun.Length).Any(i => Volatile.Read(ref _begun[i]) < _each);
 
     public override bool HasWorkFor(ClosedUser user) => !_isClosed && Volatile.Read(ref BegunBy(user.Number)) < _each;
 

@@ -63,6 +63,9 @@ internal sealed class TimerWheel
     public void Cancel()
     {
         _cancelled = true;
+
+        // Either this thread finds a new wait, or the one that adds it sees the flag.
+        Interlocked.MemoryBarrier();
         foreach (ref var slot in _slots.AsSpan())
         {
             Empty(ref slot);
