@@ -7,8 +7,8 @@ namespace Orca.Tests.Execution.Connections;
 /// <summary>RFC 9113, section 6.8: a server sends GOAWAY once or twice, and then completes the requests that it has taken.</summary>
 public sealed class GracefulShutdownTests
 {
-    private const byte Data = 0, Headers = 1, Settings = 4, Ping = 6, GoAway = 7;
-    private const byte Ack = 1, EndStream = 1, EndHeaders = 4, Status200 = 0x88;
+    private const byte Data = 0, Headers = 1, Reset = 3, Settings = 4, Ping = 6, GoAway = 7;
+    private const byte Ack = 1, EndStream = 1, EndHeaders = 4, Status200 = 0x88, RefusedStream = 7;
 
     [Theory]
     [InlineData(1)]
@@ -25,6 +25,41 @@ public sealed class GracefulShutdownTests
             new() { Version = HttpVersion.Version20 });
 
         using var connection = await serving;
+    }
+
+    [Fact]
+    public async Task Upload_RefusedWhileItsSourceIsRead_IsSentAgain()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var serving = RefuseOnceAsync(listener, refused, TestContext.Current.CancellationToken);
+
+        var measured = await HttpRun.PassAsync(
+            new($"http://{listener.LocalEndpoint}/"),
+            (user, ct) => user.Http.PostAsync("/", new StreamContent(new LateSource(refused.Task)), ct),
+            new() { Version = HttpVersion.Version20 });
+
+        Assert.Equal((1L, 0L, 1L), (measured.Requests().Requests, measured.Requests().Failed, measured.Requests().Resent));
+        using var connection = await serving;
+    }
+
+    // The answer to the ping shows that the client has read the refusal.
+    private static async Task<TcpClient> RefuseOnceAsync(TcpListener listener, TaskCompletionSource refused, CancellationToken ct)
+    {
+        var connection = await listener.AcceptTcpClientAsync(ct);
+        var stream = connection.GetStream();
+        await stream.ReadExactlyAsync(new byte[24], ct);
+        await stream.WriteAsync(Frame(Settings, 0, 0).Concat(Frame(Settings, Ack, 0)).ToArray(), ct);
+        await AwaitFrameAsync(stream, Headers, ct);
+        await stream.WriteAsync(Frame(Reset, 0, 1, 0, 0, 0, RefusedStream), ct);
+        await stream.WriteAsync(Frame(Ping, 0, 0, new byte[8]), ct);
+        await AwaitFrameAsync(stream, Ping, ct);
+        refused.SetResult();
+        await AwaitFrameAsync(stream, Headers, ct);
+        Assert.Equal("tea"u8.ToArray(), await AwaitFrameAsync(stream, Data, ct));
+        await stream.WriteAsync(Frame(Headers, EndHeaders | EndStream, 3, Status200), ct);
+        return connection;
     }
 
     // The handler pings when a response begins. This server ends the response only after the client has answered a ping of its own.
@@ -66,4 +101,13 @@ public sealed class GracefulShutdownTests
 
     private static byte[] Frame(byte type, byte flags, byte stream, params ReadOnlySpan<byte> payload) =>
         [0, 0, (byte)payload.Length, type, flags, 0, 0, 0, stream, .. payload];
+
+    private sealed class LateSource(Task ready) : MemoryStream("tea"u8.ToArray())
+    {
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
+        {
+            await ready.WaitAsync(ct);
+            return await base.ReadAsync(buffer, ct);
+        }
+    }
 }
