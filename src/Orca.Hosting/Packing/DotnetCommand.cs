@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 namespace Orca.Hosting.Packing;
@@ -22,26 +21,8 @@ internal static partial class DotnetCommand
 
     private static async Task<(int ExitCode, string Text)> RunOnceAsync(string[] arguments, string? folder, CancellationToken ct)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-        })!;
-        process.StandardInput.Close();
-        try
-        {
-            var errors = process.StandardError.ReadToEndAsync(ct);
-            var text = await process.StandardOutput.ReadToEndAsync(ct).ConfigureAwait(false);
-            await process.WaitForExitAsync(ct).ConfigureAwait(false);
-            return (process.ExitCode, text + await errors.ConfigureAwait(false));
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            throw;
-        }
+        var output = await ProcessOutput.ReadAsync(new("dotnet", arguments) { WorkingDirectory = folder }, ct).ConfigureAwait(false);
+        return (output.ExitCode, output.Text + output.Errors);
     }
 
     // One error is part of the sentence, more follow on their own lines.

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Text;
 using Orca.Analysis.Comparing;
 using Orca.Runs.Workers.Child;
@@ -106,23 +105,9 @@ internal sealed record GitRepository(string Root, string Prefix)
     private static async Task<Outcome<string>> RunAsync(string folder, string[] arguments, CancellationToken ct)
     {
         var start = new GuardedCommand("git", arguments, folder) { Variables = Variables }.ToStartInfo();
-        start.RedirectStandardOutput = true;
         start.StandardOutputEncoding = Encoding.UTF8;
-        using var git = Process.Start(start)!;
-        git.StandardInput.Close();
-        try
-        {
-            var errors = git.StandardError.ReadToEndAsync(ct);
-            var text = await git.StandardOutput.ReadToEndAsync(ct).ConfigureAwait(false);
-            await git.WaitForExitAsync(ct).ConfigureAwait(false);
-            var reason = (await errors.ConfigureAwait(false)).Trim().TrimEnd('.');
-            return git.ExitCode == 0 ? text : new Problem($"Git says: {reason}.");
-        }
-        catch (OperationCanceledException)
-        {
-            git.Kill(entireProcessTree: true);
-            throw;
-        }
+        var git = await ProcessOutput.ReadAsync(start, ct).ConfigureAwait(false);
+        return git.ExitCode == 0 ? git.Text : new Problem($"Git says: {git.Errors.Trim().TrimEnd('.')}.");
     }
 
     private async Task<string?> FindCommitAsync(string name, CancellationToken ct)

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
@@ -99,7 +98,7 @@ internal static partial class PortOwners
         string[] selection, TimeProvider clock, CancellationToken ct)
     {
         // Each process has a line such as p17, and then one such as n127.0.0.1:80 or n*:80 for each socket.
-        var output = await RunAsync(Lsof, ["-nP", "-Fpn", .. selection, "-sTCP:LISTEN"], clock, ct).ConfigureAwait(false);
+        var output = await RunLsofAsync(["-nP", "-Fpn", .. selection, "-sTCP:LISTEN"], clock, ct).ConfigureAwait(false);
         List<(int, IPEndPoint)> sockets = [];
         int? owner = null;
         foreach (var line in output.Replace("*", "0.0.0.0", StringComparison.Ordinal).Split('\n'))
@@ -182,23 +181,15 @@ internal static partial class PortOwners
 
     private static string[] Words(string line) => line.Split(' ', Trimmed);
 
-    private static async Task<string> RunAsync(string program, string[] arguments, TimeProvider clock, CancellationToken ct)
+    private static async Task<string> RunLsofAsync(string[] arguments, TimeProvider clock, CancellationToken ct)
     {
+        using var timeout = new CancellationTokenSource(Timeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
         {
-            var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-            using var process = Process.Start(start)!;
-            process.BeginErrorReadLine();
-            try
-            {
-                return await process.StandardOutput.ReadToEndAsync(ct).WaitAsync(Timeout, clock, ct).ConfigureAwait(false);
-            }
-            finally
-            {
-                process.Kill();
-            }
+            return (await ProcessOutput.ReadAsync(new(Lsof, arguments), either.Token).ConfigureAwait(false)).Text;
         }
-        catch (Exception e) when (e is Win32Exception or TimeoutException)
+        catch (Exception e) when (e is Win32Exception || (e is OperationCanceledException && !ct.IsCancellationRequested))
         {
             return "";
         }
