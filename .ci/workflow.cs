@@ -3,7 +3,7 @@
 #:property PublishAot=false
 #:property EnableDefaultRunWorkingDirectory=false
 
-// Runs the job of a GitHub workflow in the current folder, as GitHub would: dotnet run .ci/workflow.cs FILE COMMENTS
+// Runs the job of a GitHub workflow in the current folder, as GitHub would: dotnet run .ci/workflow.cs FILE COMMENTS [JOB]
 // FILE is a workflow, or a document that shows one. Only GitHub itself is replaced: the comments of the pull request are in the file COMMENTS, and
 // variables and secrets of the repository are environment variables.
 
@@ -19,7 +19,8 @@ if (Path.GetExtension(args[0]) == ".md")
 }
 
 var workflow = JsonNode.Parse(new SerializerBuilder().JsonCompatible().Build().Serialize(new Deserializer().Deserialize(text)!))!;
-var job = workflow["jobs"]!.AsObject().Single(each => each.Value!["steps"] is not null).Value!;
+var jobs = workflow["jobs"]!.AsObject();
+var job = args is [_, _, var named] ? jobs[named]! : jobs.Single(each => each.Value!["steps"] is not null).Value!;
 
 var comments = File.Exists(args[1]) ? JsonNode.Parse(File.ReadAllText(args[1]))!.AsArray() : [];
 var builder = WebApplication.CreateSlimBuilder();

@@ -1,8 +1,12 @@
-# Runs all parts of '.ci/run --long', each in a separate job.
+# Packs Orca once, as the artifact 'packages'. Then runs each part of .ci/run on those packages, in a separate job.
 name: Long parts
 on:
   workflow_call:
     inputs:
+      mode:
+        description: The option of .ci/run, which is --long or --release.
+        type: string
+        default: --long
       new-seeds:
         description: Whether randomized tests begin at another seed in each run, and fuzz tests run for longer.
         type: boolean
@@ -13,6 +17,24 @@ defaults:
   run:
     shell: bash
 jobs:
+  pack:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - name: Pack
+        run: |
+          options=()
+          [ "$GITHUB_REF_TYPE" != tag ] || options=(-p:Version="${GITHUB_REF_NAME#v}")
+          dotnet pack Orca.sln --configuration Release --output artifacts/release "${options[@]}"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: artifacts/release
+
   list:
     runs-on: ubuntu-latest
     outputs:
@@ -24,7 +46,7 @@ jobs:
 
   part:
     name: ${{ matrix.part }}
-    needs: list
+    needs: [pack, list]
     strategy:
       fail-fast: false
       matrix:
@@ -68,6 +90,10 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+          path: artifacts/release
       - name: Prepare the container
         run: |
           git config --system --add safe.directory '*' # The checkout belongs to the runner's user.
@@ -77,9 +103,11 @@ jobs:
         run: printf 'ORCA_FIRST_SEED=%s\nORCA_FUZZ_SECONDS=60\n' "$((GITHUB_RUN_ID % 1000000000))" | tee -a "$GITHUB_ENV"
       - name: Run the part
         env:
+          MODE: ${{ inputs.mode }}
           PART: ${{ matrix.part }}
           ORCA_STORES: http://opensearch:9200 http://elasticsearch:9200
-        run: .ci/run --long "$PART"
+        run: ORCA_PACKAGES="$PWD/artifacts/release" .ci/run "$MODE" "$PART"
+      # A part that fails adds its logs and reports to the results.
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
         with:

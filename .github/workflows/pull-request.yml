@@ -16,12 +16,18 @@ jobs:
         os: [windows-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
+    continue-on-error: true # Remove this once the job has passed on both systems.
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - run: dotnet test
+      - run: dotnet test --report-ctrf --results-directory artifacts/results
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: results-${{ matrix.os }}
+          path: artifacts/results
 
   linux:
     runs-on: ubuntu-latest

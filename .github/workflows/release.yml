@@ -8,9 +8,11 @@ on:
 permissions:
   contents: read
 jobs:
-  # All parts, on the tag's own source. No recorded pass counts.
+  # Packs the tag's source, and runs what a release needs of each part. No part is skipped for a recorded pass.
   test:
     uses: ./.github/workflows/long.yml
+    with:
+      mode: --release
 
   release:
     needs: test
@@ -20,11 +22,12 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - name: Pack
-        run: |
-          for project in src/*/*.csproj templates/*.csproj; do
-            dotnet pack "$project" --configuration Release --output artifacts/release -p:Version="${GITHUB_REF_NAME#v}"
-          done
+      - uses: actions/download-artifact@v5
+        with:
+          name: packages
+          path: artifacts/release
+      - name: Leave out the samples
+        run: rm -f artifacts/release/Orca.Samples.*
       - name: Push the packages
         env:
           NUGET_FEED: ${{ vars.NUGET_FEED }}

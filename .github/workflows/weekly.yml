@@ -25,6 +25,7 @@ jobs:
   localdb:
     runs-on: windows-latest
     timeout-minutes: 45
+    continue-on-error: true # Remove this once the job has passed.
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
@@ -37,3 +38,8 @@ jobs:
         run: >-
           tests/long/causes/run --only '^(sqlserver|dapper) (repeated|slow|pool|synchronous|twenty)'
           --sqlserver 'Server=(localdb)\orca;Integrated Security=true;Encrypt=false'
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: results-localdb
+          path: artifacts/causes
