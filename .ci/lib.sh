@@ -8,6 +8,8 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 MSBUILDDISABLENODEREUSE=1
 source "$root/.ci/cache.sh"
 # shellcheck source=.ci/results.sh
 source "$root/.ci/results.sh"
+# shellcheck source=.ci/cases.sh
+source "$root/.ci/cases.sh"
 
 # --- Start and end
 
@@ -27,8 +29,17 @@ clean_up() {
   [ ! -s "$failures" ] || { code=1; echo "Failed checks: $(grep -c ^FAILED: "$failures")" >&2; }
   for step in "${exit_steps[@]}"; do "$step" "$code" || code=1; done
   stop_jobs
+  [ "$code" -eq 0 ] || keep_reports
   if [[ "${keep_work:-} $code" =~ always|failed\ [1-9] ]]; then echo "The files are in $work."; else rm -rf "$work"; fi
   [ "$code" -eq 0 ] || exit "$code"
+}
+
+# keep_reports: packs the logs and reports into the results, which the workflows upload.
+keep_reports() {
+  mkdir -p "$results"
+  find "$work" ${reports:+"$reports"} -xdev -type f -size -20M -regextype posix-extended \
+    -regex '.*(\.log|\.out|/output\.txt|/(report|comparison|capacity|leaks)\.(json|html))' -print0 2>/dev/null |
+    tar --create --gzip --null --files-from - --file "$results/failed-${here##*/}.tar.gz" 2>/dev/null || :
 }
 
 stop_jobs() {

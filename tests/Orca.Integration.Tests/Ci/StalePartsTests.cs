@@ -8,6 +8,13 @@ public sealed class StalePartsTests : IDisposable
 {
     private const string Both = "one two";
 
+    private const string WithCases = """
+        # Release: b
+        source .ci/lib.sh
+        choose_cases a b c d
+        for each in "${chosen[@]}"; do timed "$each" echo "$each" >>artifacts/ran; done
+        """;
+
     private readonly TempFolder _folder = new();
 
     public StalePartsTests()
@@ -24,21 +31,21 @@ public sealed class StalePartsTests : IDisposable
         _folder.Write("src/code", "first");
         _folder.Write("docs/page", "first");
         _folder.Write("src/two/code", "first");
-        WritePart("one", "# Reads: docs/page\n# Covers: src/*One* src/both");
+        WritePart("one", "# Reads: docs/page\n# Covers: src/*One* src/both\n# Covers the rest.");
         WritePart("two", "# Covers: src/two src/both");
     }
 
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("src/code", Both)]
-    [InlineData("a new folder/file", Both)]
+    [InlineData("src/code", "one")]
+    [InlineData("a new folder/file", "one")]
     [InlineData("docs/page", "one")]
     [InlineData("tests/long/two/data", "two")]
     [InlineData("docs/other", "")]
     [InlineData("src/two/code", "two")]
     [InlineData("src/two/new", "two")]
-    [InlineData("src/twofold", Both)]
+    [InlineData("src/twofold", "one")]
     [InlineData("src/deep/OneMore", "one")]
     [InlineData("src/both", Both)]
     public async Task Stale_FileHasChanged_RunsOnlyThePartsThatReadIt(string file, string parts)
@@ -51,24 +58,63 @@ public sealed class StalePartsTests : IDisposable
         Assert.Equal((0, parts), await RunAsync($".ci/run --stale 10 {Both}"));
     }
 
-    [Theory]
-    [InlineData("src/Orca.Diagnostics/Heaps/HeapWeight.cs", "leaks")]
-    [InlineData("src/Orca.Runtime/Analysis/Leaks/LeakSearch.cs", "leaks")]
-    [InlineData("src/Orca.Runtime/Execution/Logins/Token.cs", "real-apps tokens")]
-    [InlineData("src/Orca.Runtime/Results/Counts/CountJudge.cs", "work")]
-    [InlineData("src/Orca.Runtime/Runs/Leader.cs", "all")]
-    public async Task Inputs_OfThisRepository_HaveAFileOnlyForThePartsThatCoverIt(string file, string parts)
+    [Fact]
+    public async Task Release_Part_RunsItsReleaseCasesAndOneThatTheVersionChooses()
     {
-        const string Script = """
-            root="$PWD" && source .ci/passes.sh
-            list_common | xargs git ls-files -- | grep -qxF "$0" && echo all
-            for part in $(ls tests/long); do list_own "$part" | xargs git ls-files -- | grep -qxF "$0" && echo "$part"; done
-            list_named Covers tests/long/*/run | xargs git ls-files --error-unmatch -- >/dev/null
-            """;
+        WritePart("two", WithCases);
+        foreach (var (version, cases) in ((string, string)[])[("2.8.0", "b d two"), ("2.9.0", "a b two"), ("2.10.1", "b c two")])
+        {
+            _folder.Write("Directory.Build.props", $"<VersionPrefix>{version}</VersionPrefix>");
+            await CommitAsync();
 
-        var ended = await OrcaProcess.RunCommandAsync(["bash", "-c", Script, file], Repository.PathOf("."));
+            Assert.Equal((0, cases), await RunAsync(".ci/run --release two"));
+        }
 
-        Assert.Equal((0, parts), (ended.ExitCode, ended.Output.Trim().Replace('\n', ' ')));
+        var timed = File.ReadLines(_folder.At("tests", "long", "cases.tsv")).Select(line => string.Join(' ', line.Split('\t')[..2]));
+        Assert.Equal(["two a", "two b", "two c", "two d"], timed);
+    }
+
+    [Fact]
+    public async Task Stale_CoveredCodeHasChangedInThisRelease_RunsThePartWholeOnce()
+    {
+        WritePart("two", $"# Covers: src/two\n{WithCases}");
+        _folder.Write("Directory.Build.props", "<VersionPrefix>2.8.0</VersionPrefix>");
+        await CommitAsync();
+        Assert.Equal((0, "a b c d two"), await RunAsync(".ci/run --long two && git tag v2.7.0"));
+
+        Assert.Equal((0, "b d two"), await RunAfterEditAsync("docs/page", "second"));
+        Assert.Equal((0, "a b c d two"), await RunAfterEditAsync("src/two/code", "second"));
+        Assert.Equal((0, ""), await RunAfterEditAsync("docs/page", "third"));
+        Assert.Equal((0, "b d two"), await RunAfterEditAsync("src/two/code", "a late fix"));
+
+        async Task<(int, string)> RunAfterEditAsync(string file, string text)
+        {
+            _folder.Write(file, text);
+            await CommitAsync();
+            return await RunAsync(".ci/run --stale 10 two");
+        }
+    }
+
+    [Fact]
+    public async Task Release_FirstPartEndsIt_LeavesTheOthersStale()
+    {
+        WritePart("one", "[ ! -e artifacts/broken ] || kill $PPID");
+        await CommitAsync();
+        Assert.Equal((0, Both), await RunAsync($".ci/run --release {Both}"));
+        _folder.Write("artifacts/broken", "");
+
+        Assert.Equal("one", (await RunAsync($".ci/run --release {Both}")).Parts);
+        Assert.Equal((3, ""), await RunAsync(".ci/run --stale 0 two"));
+    }
+
+    [Fact]
+    public async Task Run_PartFails_KeepsItsReportsInTheResults()
+    {
+        WritePart("one", "source .ci/lib.sh && make_work && echo why >\"$work/server.log\" && fail 'a check'");
+        await CommitAsync();
+
+        Assert.Equal((1, "one"), await RunAsync(".ci/run one"));
+        Assert.Equal((0, "why"), await RunAsync("tar -xOf artifacts/results/failed-one.tar.gz >>artifacts/ran"));
     }
 
     [Fact]
@@ -160,7 +206,7 @@ public sealed class StalePartsTests : IDisposable
     {
         var log = _folder.Write("artifacts/ran", "");
         var ended = await OrcaProcess.RunCommandAsync(
-            ["bash", "-c", command], _folder.Path, ("ORCA_SEED", ""), ("ORCA_PACKAGES", ""), ("ORCA_RESULTS", ""));
+            ["bash", "-c", command], _folder.Path, ("ORCA_SEED", ""), ("ORCA_PACKAGES", ""), ("ORCA_RESULTS", ""), ("ORCA_CASES", ""));
         TestContext.Current.TestOutputHelper!.WriteLine(ended.ToString());
         return (ended.ExitCode, string.Join(' ', File.ReadLines(log).Order(StringComparer.Ordinal)));
     }

@@ -139,7 +139,7 @@ public sealed class HostsExampleTests
         Assert.Equal([(40, 0, 1), (40, 0, 80), (40, 40, 250)],
             report.Drones.Select(one => (one.Requests, one.FailedRequests, one.ConnectTime)));
         Assert.Equal("d2", Assert.Single(report.Scenarios[0].Measured.Errors).Drone);
-        Assert.Equal(3, DroneTables.Times(report).Select(Outputs.Console).Rows.Length);
+        Assert.Equal(3, DroneTables.Times(report).Select(ShownIn.Console).Rows.Length);
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class HostsExampleTests
     {
         var run = Shop(Near, Near).With(script => script with { Acts = [new Get("/home", Handling.Ignore)] });
 
-        var table = DroneTables.Times(Run(run with { Target = new() { Failing = "*", Status = 401 } })).Select(Outputs.Console);
+        var table = DroneTables.Times(Run(run with { Target = new() { Failing = "*", Status = 401 } })).Select(ShownIn.Console);
 
         Assert.Contains(table.Columns, column => column.Name == "failed requests");
     }
@@ -160,7 +160,7 @@ public sealed class HostsExampleTests
         drones[500] = drones[500] with { Response = drones[500].Response! with { P95 = 900 } };
         drones[700] = drones[700] with { Lost = true };
 
-        var table = DroneTables.Times(report with { Drones = [.. drones] }).Select(Outputs.Page);
+        var table = DroneTables.Times(report with { Drones = [.. drones] }).Select(ShownIn.Page);
 
         Assert.Equal(["d700 (lost)", "d500"], table.Rows.Take(2).Select(row => row.Cells[0]!.Text));
         Assert.Equal(30, table.Rows.Length);
