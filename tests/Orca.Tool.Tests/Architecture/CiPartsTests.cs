@@ -6,8 +6,6 @@ namespace Orca.Tests.Architecture;
 /// <summary>The parts of <c>.ci/run</c> are those in its list of usual ones, and the folders of <c>tests/long</c>.</summary>
 public sealed partial class CiPartsTests
 {
-    private const string Reads = "# Reads: ";
-
     private static readonly string[] LongParts =
         [.. new DirectoryInfo(Repository.PathOf("tests", "long")).EnumerateDirectories().Select(folder => folder.Name)];
 
@@ -18,13 +16,13 @@ public sealed partial class CiPartsTests
     [Fact]
     public void Parts_AsAWhole_AreTheRowsOfTheirReadme()
     {
-        var usual = UsualParts().Match(File.ReadAllText(Repository.PathOf(".ci", "run"))).Groups[1].Value.Split(' ');
+        var usual = UsualParts().Match(File.ReadAllText(Repository.PathOf(".ci", "passes.sh"))).Groups[1].Value.Split(' ');
 
         Assert.Equal(usual.Order(), ListRows(".ci").Order());
         Assert.Equal(LongParts.Select(part => $"[`{part}`]({part}/run)").Order(), ListRows("tests/long").Order());
 
         static IEnumerable<string> ListRows(string folder) => File.ReadLines(Repository.PathOf(folder, "README.md"))
-            .Where(line => line is ['|', ' ', '`' or '[', ..])
+            .Where(line => line is ['|', ' ', '`' or '[', not '#', ..])
             .SelectMany(row => row.Split('|')[1].Split(','))
             .Select(name => name.Trim(' ', '`'));
     }
@@ -35,8 +33,8 @@ public sealed partial class CiPartsTests
     {
         var folder = Repository.PathOf("tests", "long", part);
         var inputs = File.ReadLines(Path.Combine(folder, "run"))
-            .Where(line => line.StartsWith(Reads, StringComparison.Ordinal))
-            .SelectMany(line => line[Reads.Length..].Split(' '))
+            .SelectMany(line => line.Split(' ') is ["#", "Reads:" or "Covers:", .. var paths] ? paths : [])
+            .Where(path => !path.Contains('*', StringComparison.Ordinal))
             .Append($"tests/long/{part}")
             .ToList();
         var used = Directory.GetFiles(folder, "*.sh").Append(Path.Combine(folder, "run"))
