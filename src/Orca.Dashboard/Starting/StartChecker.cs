@@ -67,7 +67,8 @@ internal sealed class StartChecker(
         {
             check.Problems.Add(new("target", forbidden.What));
         }
-        else if (await RefuseReachAsync(form, check, policy, prepared.Plan, ct) is { } beyond)
+        else if (form.Set.Count + form.Tags.Count > 0
+            && await RunGate.RefuseReachAsync(prepared.Plan, () => PrepareOwnAsync(form, check, policy, ct)) is { } beyond)
         {
             check.Problems.Add(new("set", beyond.ToString()));
         }
@@ -87,19 +88,13 @@ internal sealed class StartChecker(
     private Problem? FindUnusable(StartForm form, StartCheck check) =>
         (form.Key is null ? swarm.Outage : null) ?? ReportFiles.Check(check.Options.Out);
 
-    private async Task<Problem?> RefuseReachAsync(StartForm form, StartCheck check, StartPolicy policy, RunPlan plan, CancellationToken ct)
+    private Task<Outcome<PreparedRun>> PrepareOwnAsync(StartForm form, StartCheck check, StartPolicy policy, CancellationToken ct)
     {
-        if (form.Set.Count + form.Tags.Count == 0 || !PlanReach.Of(plan).Any())
-        {
-            return null;
-        }
-
         // The other lists, and a load, may be valid only with the settings.
         var plain = form with { Set = [], Tags = [], Thresholds = [], Scenarios = [], Load = "", For = "", Iterations = "" };
         var other = new StartCheck(defaults.Create(Options.DefaultName)) { File = check.File };
         ReadFields(plain, other);
-        (await PrepareAsync(plain, other, policy, ct)).TryGet(out var own, out _);
-        return PlanReach.Refuse(plan, own?.Plan);
+        return PrepareAsync(plain, other, policy, ct);
     }
 
     // The name becomes part of a setting's path, where it could name a secret.

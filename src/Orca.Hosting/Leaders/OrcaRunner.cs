@@ -59,10 +59,11 @@ internal sealed class OrcaRunner(
     {
         var options = Check(request);
         var package = new ConfiguredRun(options, clock);
-        var prepared = Require(await package.PrepareAsync(request, CountDrones(options), cancellationToken));
+        var drones = CountDrones(options);
+        var prepared = Require(await package.PrepareAsync(request, drones, cancellationToken));
 
         // Without rules, a whole plan comes from the host's code, which may name any secret.
-        if ((gate.HasRules || request.Set is { Count: > 0 }) && PlanReach.Of(prepared.Plan).Any())
+        if (gate.HasRules || request.Set is { Count: > 0 })
         {
             var plain = new OrcaRunRequest(request.Package)
             {
@@ -71,8 +72,7 @@ internal sealed class OrcaRunner(
                 Target = request.Target,
                 Plan = gate.HasRules ? null : request.Plan,
             };
-            (await package.PrepareAsync(plain, CountDrones(options), cancellationToken)).TryGet(out var own, out _);
-            Require(PlanReach.Refuse(prepared.Plan, own?.Plan));
+            Require(await RunGate.RefuseReachAsync(prepared.Plan, () => package.PrepareAsync(plain, drones, cancellationToken)));
         }
 
         var caller = new Caller(request.User, request.Key, request.Key is null ? "" : request.WriteText());

@@ -19,6 +19,12 @@ internal sealed class RunGate(IEnumerable<AccessRule> rules, IServiceScopeFactor
             ? PlainText.Cut(PlainText.OneLine(name), MaxName)
             : null;
 
+    /// <summary>Returns a problem if a caller's changes make a plan reach further than it does without them.</summary>
+    /// <param name="changed">The plan with the changes.</param>
+    /// <param name="prepareOwn">Prepares the run without them. If that fails, the changed plan may reach nothing.</param>
+    public static async Task<Problem?> RefuseReachAsync(RunPlan changed, Func<Task<Outcome<PreparedRun>>> prepareOwn) =>
+        PlanReach.Of(changed).Any() ? PlanReach.Refuse(changed, (await prepareOwn()).TryGet(out var own, out _) ? own.Plan : null) : null;
+
     /// <summary>Returns the run that a user may start. It reaches only the hosts that the rules have seen.</summary>
     public async Task<Outcome<PreparedRun>> AdmitAsync(ClaimsPrincipal? user, PreparedRun run, CancellationToken ct)
     {
