@@ -14,6 +14,16 @@ public class RunSentenceTests
     [InlineData("HttpRequestException.ConnectionError", "Connection refused (localhost:5080)", "localhost:5080 refused connections: all 100 iterations failed. Start the target, or correct its address.")]
     [InlineData("HttpRequestException.NameResolutionError", "Name or service not known (localhost:5080)", "The host name 'localhost' is unknown: all 100 iterations failed. Correct the target's address, or check DNS.")]
     [InlineData("HttpRequestException.SecureConnectionError", "The remote certificate is invalid because of errors in the certificate chain: UntrustedRoot", "The certificate of localhost:5080 is self-signed, or its CA is unknown: all 100 iterations failed. To accept any certificate, set http.trust to any, for example with --set http.trust=any.")]
+    [InlineData(
+        "HttpRequestException.SecureConnectionError",
+        "The remote certificate is invalid because of errors in the certificate chain: PartialChain",
+        "The certificate of localhost:5080 lacks an intermediate, or its root CA is unknown: all 100 iterations failed. "
+            + "To accept any certificate, set http.trust to any, for example with --set http.trust=any.")]
+    [InlineData(
+        Orca.Measurement.HttpMeasurement.NoTunnel,
+        "The proxy tunnel request to proxy 'http://proxy/' failed with status code '502'.\"",
+        "The proxy couldn't reach localhost:5080: all 100 iterations failed. "
+            + "Check the target's address, and the logs of proxy and target.")]
     [InlineData("TimeoutException", "no response within 2 s", "GET /products gave no response within 2 s: all 100 iterations failed. Make the target faster, lower the load, or raise the timeout.")]
     public void Summarize_AllRequestsFail_NamesCauseAndRemedy(string result, string detail, string sentence)
     {

@@ -265,6 +265,8 @@ internal sealed record FailureCause(string What, Advice Advice)
         "HttpRequestException.ConnectionError" => ($"{host} can't be reached ({detail})",
             new("check-network", "Check the target's address, the network, and firewalls.")),
         HttpMeasurement.UnreachableProxy => ($"The proxy for {host} can't be reached ({detail})", ProxyAdvice),
+        HttpMeasurement.NoTunnel when detail.Contains("status code '5", StringComparison.Ordinal) =>
+            ($"The proxy couldn't reach {host}", new("check-network", "Check the target's address, and the logs of proxy and target.")),
         HttpMeasurement.NoTunnel => ($"The proxy opened no connection to {host} ({detail})", ProxyAdvice),
         "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown",
             new("check-dns", "Correct the target's address, or check DNS.")),
@@ -320,7 +322,7 @@ internal sealed record FailureCause(string What, Advice Advice)
 
     private static string ExplainCertificate(string detail, string host) =>
         detail.Contains("UntrustedRoot", StringComparison.Ordinal) ? $"The certificate of {host} is self-signed, or its CA is unknown"
-        : detail.Contains("PartialChain", StringComparison.Ordinal) ? $"The certificate of {host} is from an unknown CA"
+        : detail.Contains("PartialChain", StringComparison.Ordinal) ? $"The certificate of {host} lacks an intermediate, or its root CA is unknown"
         : detail.Contains("NameMismatch", StringComparison.Ordinal) ? $"The certificate of {host} is for another host name"
         : detail.Contains("NotTimeValid", StringComparison.Ordinal) ? $"The certificate of {host} has expired"
         : $"{host} failed to set up TLS ({detail})";
