@@ -42,6 +42,8 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
             var wider = starts.Where((start, i) => i > 0 && start.Names > starts.Take(i).Max(above => above.Names));
             if (!wider.Any(start => TryRead(start, map, rows)))
             {
+                // A malformed record explains more than a column that seems to be missing.
+                _ = starts[0].Names == 1 ? Records(starts[0]).Count() : 0;
                 throw;
             }
         }
@@ -90,7 +92,7 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
             var separator = splits[0].Separator;
             var header = new CsvHeader(name, line, names ?? throw Empty(), separator)
             {
-                Notations = new(() => FindNotations(records, names, separator)),
+                FindNotations = () => FindNotations(records, names, separator),
             };
             Map(header, records, map, rows);
         }
@@ -118,8 +120,12 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
 
         // As a padded header would, a space after every separator shows that it isn't part of the values.
         var isPadded = names.Length > 1 && records.All(record => record.Fields.Skip(1).All(field => field is "" or [' ', ..]));
-        var notations = new Lazy<Notation[]>(() => FindNotations(records, names, start.Separator));
-        Map(new(name, line: null, names, start.Separator) { Notations = notations, IsPadded = isPadded }, records, map, rows);
+        var header = new CsvHeader(name, line: null, names, start.Separator)
+        {
+            FindNotations = () => FindNotations(records, names, start.Separator),
+            IsPadded = isPadded,
+        };
+        Map(header, records, map, rows);
     }
 
     // No names can settle it, so the separator must be the only one that gives each row its fields.
@@ -181,8 +187,11 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
 
     private void Map<T>(CsvHeader header, IEnumerable<(int Line, string[] Fields)> records, Func<CsvRow, T> map, List<T> rows)
     {
+        // The test can keep a row, and parse it when the file is gone.
+        var notation = new FileNotation(culture, header.Separator);
         foreach (var (line, fields) in records)
         {
+            notation.Add(header.Names, header.Notations is null ? fields : []);
             try
             {
                 rows.Add(map(new CsvRow(header, line, fields)));
@@ -192,6 +201,8 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
                 throw new DataFileException(name, line, $"The row can't be converted: {e.Message}", e) { IsAboutValue = true };
             }
         }
+
+        header.Notations ??= notation.Of(header.Names);
     }
 
     private Notation[] FindNotations(IEnumerable<(int Line, string[] Fields)> records, string[] names, char separator)
@@ -199,14 +210,10 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         var notation = new FileNotation(culture, separator);
         foreach (var (_, fields) in records)
         {
-            for (var i = 0; i < Math.Min(fields.Length, names.Length); i++)
-            {
-                notation.Add(names[i], fields[i]);
-            }
+            notation.Add(names, fields);
         }
 
-        var byColumn = notation.ByColumn();
-        return [.. names.Select(column => byColumn.GetValueOrDefault(column))];
+        return notation.Of(names);
     }
 
     private IEnumerable<(int Line, string[] Fields)> Records(Start start)

@@ -37,12 +37,12 @@ public sealed class CsvRow
         var (text, index) = Find(column);
 
         // Only a value with two readings needs the notation, for which the whole file is read once more.
-        if (!_header.Notations.IsValueCreated && ValueText.TryParse<T>(text, Notation.Unknown, out var plain, out _))
+        if (_header.Notations is null && ValueText.TryParse<T>(text, Notation.Unknown, out var plain, out _))
         {
             return plain;
         }
 
-        var notation = index == CsvHeader.WholeLine ? default : _header.Notations.Value[index];
+        var notation = index == CsvHeader.WholeLine ? default : (_header.Notations ??= _header.FindNotations())[index];
         return ValueText.TryParse<T>(text, notation, out var value, out var fault)
             ? value
             : throw new DataFileException(_header.File, Line, $"'{DataText.Shorten(text)}' in column '{column}' {fault}") { IsAboutValue = true };
@@ -95,7 +95,13 @@ internal sealed class CsvHeader
 
     public char Separator { get; }
 
-    public required Lazy<Notation[]> Notations { get; init; }
+    public string[] Names => _names;
+
+    /// <summary>Gets or sets the notation of each column. It is known once all rows have been read.</summary>
+    public Notation[]? Notations { get; set; }
+
+    /// <summary>Gets what reads the whole file for the notations, if a value needs one sooner.</summary>
+    public required Func<Notation[]> FindNotations { get; init; }
 
     /// <summary>Gets whether the spaces around all values are only padding.</summary>
     public bool IsPadded { get; init; }

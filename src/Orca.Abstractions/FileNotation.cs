@@ -11,6 +11,14 @@ internal sealed class FileNotation(Notation? culture, char separator)
 
     private readonly Dictionary<string, (Notation Shown, bool HasText)> _columns = [];
 
+    public void Add(string[] columns, string[] fields)
+    {
+        for (var i = 0; i < Math.Min(fields.Length, columns.Length); i++)
+        {
+            Add(columns[i], fields[i]);
+        }
+    }
+
     public void Add(string column, string text)
     {
         ref var seen = ref CollectionsMarshal.GetValueRefOrAddDefault(_columns, column, out _);
@@ -25,6 +33,12 @@ internal sealed class FileNotation(Notation? culture, char separator)
             : NumberText.Examine(text.AsSpan().TrimEnd(" dhminsecuµ")) is { } mark ? new(mark)
             : DateText.Examine(text);
         seen = (seen.Shown | (shown ?? default), seen.HasText || shown is null);
+    }
+
+    public Notation[] Of(string[] columns)
+    {
+        var byColumn = ByColumn();
+        return [.. columns.Select(column => byColumn.GetValueOrDefault(column))];
     }
 
     public Dictionary<string, Notation> ByColumn()

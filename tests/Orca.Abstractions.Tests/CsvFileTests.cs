@@ -44,6 +44,22 @@ public sealed class CsvFileTests
         }
     }
 
+    [Fact]
+    public void Parse_OfAKeptRow_DoesNotOpenTheFileAgain()
+    {
+        var text = "a;b\n1,250;x\n2,5;y";
+        var rows = new CsvFile("a.csv", () => new StringReader(text), culture: null).Read(row => row);
+        text = "a;b\n1.5;x";
+
+        Assert.Equal(1.25m, rows[0].Parse<decimal>("a"));
+    }
+
+    [Fact]
+    public void Read_TitleAndABadQuoteInTheFirstRow_NamesTheQuote() => Assert.Contains(
+        "quote",
+        Assert.Throws<DataFileException>(() => Read("Title\na,b\n4/3/26,\"x\"y", row => row["a"])).Message.Split(". ")[0],
+        StringComparison.Ordinal);
+
     [Theory]
     [InlineData("name\n27\" monitor\n24\" monitor", "name", "27\" monitor", "24\" monitor")]
     [InlineData("name\na;b\n   \n\"\"", "name", "a;b", "")]
