@@ -41,14 +41,20 @@ hash_inputs() {
 
 has_release_cases() { is_usual "$1" || grep -q '^# Release: ' "$root/tests/long/$1/run"; }
 
-# owes_whole PART: succeeds if the code that it covers has changed since the last release, and it hasn't passed whole since.
+# owes_whole PART: succeeds if its last whole run didn't pass, or if the code that it covers has changed without such a run.
 owes_whole() {
-  local covered release
+  local covered since passed script="$root/tests/long/$1/run"
   ! is_usual "$1" || return 1
-  mapfile -t covered < <(list_named Covers "$root/tests/long/$1/run")
-  release="$(last_release)"
-  [ ${#covered[@]} -gt 0 ] && ! git -C "$root" diff --quiet "$release" HEAD -- "${covered[@]}" &&
-    [ -z "$(git -C "$root" rev-list -1 --ancestry-path "$release..$(recorded "$1" 4 | grep . || echo -)" 2>/dev/null)" ]
+  since="$(last_release)" passed="$(recorded "$1" 4)"
+  [ "$passed" != - ] || return 0
+
+  # After one whole pass in this release, its release cases guard the later changes, if it has any.
+  if [[ -n "$passed" && -n "$(git -C "$root" rev-list -1 --ancestry-path "$since..$passed" 2>/dev/null)" ]]; then
+    [ "$(list_named Release "$script")" = none ] || return 1
+    since="$passed"
+  fi
+  mapfile -t covered < <(list_named Covers "$script")
+  [ ${#covered[@]} -gt 0 ] && ! git -C "$root" diff --quiet "$since" HEAD -- "${covered[@]}"
 }
 
 # release_entry PART: prints the entry that a release runs.

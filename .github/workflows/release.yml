@@ -8,7 +8,7 @@ on:
 permissions:
   contents: read
 jobs:
-  # Packs the tag's source, and runs what a release needs of each part. No part is skipped for a recorded pass.
+  # Packs the tag's source, and runs what a release needs of each part. The record only says which of them have run whole.
   test:
     uses: ./.github/workflows/long.yml
     with:

@@ -96,6 +96,32 @@ public sealed class StalePartsTests : IDisposable
     }
 
     [Fact]
+    public async Task Stale_PartWithoutReleaseCases_RunsAfterEachChangeOfItsCode()
+    {
+        WritePart("two", "# Covers: src/two\n# Release: none");
+        await CommitAsync();
+        Assert.Equal((0, ""), await RunAsync("git tag v2.7.0"));
+
+        foreach (var (file, parts) in ((string, string)[])[("docs/page", ""), ("src/two/code", "two"), ("src/two/more", "two")])
+        {
+            _folder.Write(file, "second");
+            await CommitAsync();
+
+            Assert.Equal((0, parts), await RunAsync(".ci/run --stale 10 two"));
+        }
+    }
+
+    [Fact]
+    public async Task Stale_WholeRunHasFailed_RepeatsItWhole()
+    {
+        WritePart("two", $"{WithCases}\n[ -n \"$ORCA_CASES\" ]");
+        await CommitAsync();
+
+        Assert.Equal((1, "a b c d two"), await RunAsync("ORCA_CASES=release .ci/run --long two"));
+        Assert.Equal((1, "a b c d two"), await RunAsync(".ci/run --stale 10 two"));
+    }
+
+    [Fact]
     public async Task Release_FirstPartEndsIt_LeavesTheOthersStale()
     {
         WritePart("one", "[ ! -e artifacts/broken ] || kill $PPID");
