@@ -32,12 +32,12 @@ public sealed class GracefulShutdownTests
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var serving = RefuseOnceAsync(listener, refused, TestContext.Current.CancellationToken);
+        using var source = new LateSource();
+        var serving = RefuseOnceAsync(listener, source, TestContext.Current.CancellationToken);
 
         var measured = await HttpRun.PassAsync(
             new($"http://{listener.LocalEndpoint}/"),
-            (user, ct) => user.Http.PostAsync("/", new StreamContent(new LateSource(refused.Task)), ct),
+            (user, ct) => user.Http.PostAsync("/", new StreamContent(source), ct),
             new() { Version = HttpVersion.Version20 });
 
         Assert.Equal((1L, 0L, 1L), (measured.Requests().Requests, measured.Requests().Failed, measured.Requests().Resent));
@@ -45,17 +45,18 @@ public sealed class GracefulShutdownTests
     }
 
     // The answer to the ping shows that the client has read the refusal.
-    private static async Task<TcpClient> RefuseOnceAsync(TcpListener listener, TaskCompletionSource refused, CancellationToken ct)
+    private static async Task<TcpClient> RefuseOnceAsync(TcpListener listener, LateSource source, CancellationToken ct)
     {
         var connection = await listener.AcceptTcpClientAsync(ct);
         var stream = connection.GetStream();
         await stream.ReadExactlyAsync(new byte[24], ct);
         await stream.WriteAsync(Frame(Settings, 0, 0).Concat(Frame(Settings, Ack, 0)).ToArray(), ct);
         await AwaitFrameAsync(stream, Headers, ct);
+        await source.IsRead.Task.WaitAsync(ct);
         await stream.WriteAsync(Frame(Reset, 0, 1, 0, 0, 0, RefusedStream), ct);
         await stream.WriteAsync(Frame(Ping, 0, 0, new byte[8]), ct);
         await AwaitFrameAsync(stream, Ping, ct);
-        refused.SetResult();
+        source.HasData.SetResult();
         await AwaitFrameAsync(stream, Headers, ct);
         Assert.Equal("tea"u8.ToArray(), await AwaitFrameAsync(stream, Data, ct));
         await stream.WriteAsync(Frame(Headers, EndHeaders | EndStream, 3, Status200), ct);
@@ -102,11 +103,16 @@ public sealed class GracefulShutdownTests
     private static byte[] Frame(byte type, byte flags, byte stream, params ReadOnlySpan<byte> payload) =>
         [0, 0, (byte)payload.Length, type, flags, 0, 0, 0, stream, .. payload];
 
-    private sealed class LateSource(Task ready) : MemoryStream("tea"u8.ToArray())
+    private sealed class LateSource() : MemoryStream("tea"u8.ToArray())
     {
+        public TaskCompletionSource IsRead { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource HasData { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
         {
-            await ready.WaitAsync(ct);
+            IsRead.TrySetResult();
+            await HasData.Task.WaitAsync(ct);
             return await base.ReadAsync(buffer, ct);
         }
     }
