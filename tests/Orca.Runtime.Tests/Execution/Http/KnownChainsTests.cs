@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Execution.Connections;
+using Orca.Execution.Users;
 using Orca.Plans;
 using Orca.TestKit;
 
@@ -156,7 +157,8 @@ public sealed class KnownChainsTests
         }
         catch (AuthenticationException e)
         {
-            return e.Message;
+            // .NET 11 wraps the reason, and Orca shows the inner one.
+            return ErrorKind.GetMessage(e);
         }
         finally
         {
