@@ -322,7 +322,8 @@ internal sealed record FailureCause(string What, Advice Advice)
 
     private static string ExplainCertificate(string detail, string host) =>
         detail.Contains("UntrustedRoot", StringComparison.Ordinal) ? $"The certificate of {host} is self-signed, or its CA is unknown"
-        : detail.Contains("PartialChain", StringComparison.Ordinal) ? $"The certificate of {host} lacks an intermediate, or its root CA is unknown"
+        : detail.Contains("PartialChain", StringComparison.Ordinal)
+            ? $"The certificate of {host} lacks an intermediate, or its root CA is unknown"
         : detail.Contains("NameMismatch", StringComparison.Ordinal) ? $"The certificate of {host} is for another host name"
         : detail.Contains("NotTimeValid", StringComparison.Ordinal) ? $"The certificate of {host} has expired"
         : $"{host} failed to set up TLS ({detail})";
