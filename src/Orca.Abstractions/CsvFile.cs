@@ -40,12 +40,18 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         {
             // Only the columns that the test asks for can tell a title from a header.
             var wider = starts.Where((start, i) => i > 0 && start.Names > starts.Take(i).Max(above => above.Names));
-            if (!wider.Any(start => TryRead(start, map, rows)))
+            if (wider.Any(start => TryRead(start, map, rows)))
             {
-                // A malformed record explains more than a column that seems to be missing.
-                _ = starts[0].Names == 1 ? Records(starts[0]).Count() : 0;
-                throw;
+                return rows;
             }
+
+            if (starts[0].Names == 1)
+            {
+                // This throws for a malformed record, which explains more than a column that seems to be missing.
+                _ = Records(starts[0]).Count();
+            }
+
+            throw;
         }
 
         return rows;
@@ -191,7 +197,11 @@ internal sealed class CsvFile(string name, Func<TextReader> open, Notation? cult
         var notation = new FileNotation(culture, header.Separator);
         foreach (var (line, fields) in records)
         {
-            notation.Add(header.Names, header.Notations is null ? fields : []);
+            if (header.Notations is null)
+            {
+                notation.Add(header.Names, fields);
+            }
+
             try
             {
                 rows.Add(map(new CsvRow(header, line, fields)));

@@ -69,8 +69,9 @@ internal sealed class AddressSearch(TimeProvider time, Func<IPAddress, Cancellat
         return preferred.Stream is not null || IsLimit(preferred) ? preferred : await second;
     }
 
+    // Reading the exception keeps that of a loser from counting as unobserved.
     private static async ValueTask<bool> HasConnectedAsync(Task<Attempt> attempt) =>
-        attempt.IsCompletedSuccessfully && (await attempt).Stream is not null;
+        attempt is { Exception: null, IsCompletedSuccessfully: true } && (await attempt).Stream is not null;
 
     private static bool IsLimit(Attempt attempt) => attempt.Refusal is { } refusal && LimitErrors.FindKind(refusal) is not null;
 }

@@ -13,7 +13,15 @@ internal abstract class FixedIterationSource(ClosedLoadScheduler scheduler, Iter
     public abstract bool HasWork { get; }
 
     /// <summary>Gets whether all iterations have ended. The order matters: a user is busy before it gets one. Thread-safe.</summary>
-    public bool IsDone => !HasWork && Array.TrueForAll(Users, user => Scheduler.Users[user] is not { IsIdle: false });
+    public bool IsDone
+    {
+        get
+        {
+            var hasWork = HasWork;
+            Volatile.ReadBarrier();
+            return !hasWork && Array.TrueForAll(Users, user => Scheduler.Users[user] is not { IsIdle: false });
+        }
+    }
 
     protected IterationBlock Block => block;
 
@@ -101,7 +109,7 @@ internal sealed class PerUserIterationSource : FixedIterationSource
         _begun = [.. Users.Select((_, index) => Math.Max(0, begun.ElementAtOrDefault(index)))];
     }
 
-    public override bool HasWork => !_isClosed && Enumerable.Range(0, _begun.Length).Any(i => Volatile.Read(ref _begun[i]) < _each);
+    public override bool HasWork => !_isClosed && Array.Exists(_begun, count => count < _each);
 
     public override bool HasWorkFor(ClosedUser user) => !_isClosed && Volatile.Read(ref BegunBy(user.Number)) < _each;
 
