@@ -1,4 +1,5 @@
 // What bodies.cs does, for k6.
+/* global __ENV */
 import http from 'k6/http';
 import { sleep } from 'k6';
 
