@@ -35,6 +35,19 @@ public sealed class CpuOracleTests
         Assert.Equal(run.LoggedRate / run.Case.AskedRate, report.Completeness.Scenarios[0].Delivered, tolerance: 0.1);
     }
 
+    [Theory]
+    [InlineData(Pacing.Think, 3)]
+    [InlineData(Pacing.Think, 30)]
+    [InlineData(Pacing.Pace, 30)]
+    public void Users_BeginNoIterationAfterTheWarmUp_AreInvalidAlsoWithAThreshold(Pacing pacing, int grace)
+    {
+        Limit[] limits = [new("work", null, "http.p95", "< 300ms")];
+
+        var report = new CpuRun(new(pacing, Demand: 6) { InRequest = 1, WarmUp = 2, Seconds = 3, Grace = grace, Limits = limits }).Report;
+
+        Assert.Equal((Verdict.Invalid, 0), (report.Verdict, report.Scenarios[0].Measured.Started));
+    }
+
     [Fact]
     public void Users_WithoutPauses_PassWithAWarning()
     {

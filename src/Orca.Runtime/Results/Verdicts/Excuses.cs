@@ -124,7 +124,7 @@ internal sealed class Excuses(RunOutcome run)
         {
             { Planned: null } => false,
             { Result.Value: null } => (work.FindStage(one.Planned)?.Measured.Response.Count ?? set.Finished) == 0
-                && (work.Delays.LostDrone || (set.Started == 0 && work.Undelivered(one.Scenario) > 0)),
+                && (work.Delays.LostDrone || (set.Started == 0 && WasHeldUp(one))),
 
             // Whatever its value: only missed or lost arrivals make the percentile unknown, and not what the target held up.
             { Result.Unknown: true } => !ThresholdJudge.StaysUnknown(AsJudged(one), work, withoutThinking: false),
@@ -132,6 +132,10 @@ internal sealed class Excuses(RunOutcome run)
             _ => IsLowAmount(one) && Holds(one, WithWholeLoad(one)),
         };
     }
+
+    // Under closed load, users can spend the whole measured time in an iteration that began in the warm-up.
+    private bool WasHeldUp(Violation one) =>
+        WorkOf(one).Undelivered(one.Scenario) > 0 || ScenariosOf(one).Any(WereLate) || WereSwamped(one);
 
     private static bool IsLowAmount(Violation one) => one.Planned is { InPercent: false, Operator: ">" or ">=" }
         && one.Result!.Value is not null && ThresholdJudge.IsAmount(one.Planned.Statistic);
