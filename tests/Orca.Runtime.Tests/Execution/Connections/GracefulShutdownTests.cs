@@ -51,8 +51,11 @@ public sealed class GracefulShutdownTests
         var stream = connection.GetStream();
         await stream.ReadExactlyAsync(new byte[24], ct);
         await stream.WriteAsync(Frame(Settings, 0, 0).Concat(Frame(Settings, Ack, 0)).ToArray(), ct);
-        await AwaitFrameAsync(stream, Headers, ct);
         await source.IsRead.Task.WaitAsync(ct);
+
+        // The client keeps its headers until it has more to send.
+        await stream.WriteAsync(Frame(Ping, 0, 0, new byte[8]), ct);
+        await AwaitFrameAsync(stream, Ping, ct);
         await stream.WriteAsync(Frame(Reset, 0, 1, 0, 0, 0, RefusedStream), ct);
         await stream.WriteAsync(Frame(Ping, 0, 0, new byte[8]), ct);
         await AwaitFrameAsync(stream, Ping, ct);
