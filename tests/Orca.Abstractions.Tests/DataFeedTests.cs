@@ -79,11 +79,11 @@ public sealed class DataFeedTests
     [Fact]
     public void Next_OfAnyFeed_AllocatesNothing()
     {
-        var rows = Enumerable.Range(0, 100_000).Select(i => new object()).ToArray();
+        var rows = Enumerable.Range(0, 500_000).Select(i => new object()).ToArray();
         var user = new RecordingUser(3, 4, 5);
         DataFeed<object>[] feeds = [DataFeed.Circular(rows), DataFeed.Random(rows), DataFeed.Unique(rows)];
 
-        Assert.Equal(0, Allocations.LeastOf(() => Take(2_000)));
+        Assert.Equal(0, Allocations.LeastOf(() => Take(10_000)));
 
         void Take(int times)
         {

@@ -48,8 +48,9 @@ public sealed class ServerTimingReaderTests
         var endpoint = recorder.Endpoints.NumberOf("GET /");
         recorder.ServerTiming(MeasuredPart.Measured, endpoint, "db;dur=3, db;dur=5");
         recorder.ServerTiming(MeasuredPart.Measured, endpoint, string.Join(',', Enumerable.Range(0, 99).Select(i => $"n{i};dur=1")));
+        var withNewName = new Queue<string>(Enumerable.Range(0, 99).Select(i => $"db;dur=8, n0;dur=1, more{i};dur=1"));
 
-        var allocated = Allocations.LeastOf(() => recorder.ServerTiming(MeasuredPart.Measured, endpoint, "db;dur=8, n0;dur=1, more;dur=1"));
+        var allocated = Allocations.LeastOf(() => recorder.ServerTiming(MeasuredPart.Measured, endpoint, withNewName.Dequeue()));
 
         var measured = recorder.Cut().Measured;
         var timings = measured.Endpoints["GET /"].Timings;
