@@ -145,6 +145,9 @@ public sealed class AllocationTests
     {
         public byte[] Bytes { get; } = kind == "compressed" ? Compress(new byte[100]) : new byte[100];
 
+        /// <summary>Gets the last answer. Unless its task is kept, .NET 11 leaves it out, but only for the plain client.</summary>
+        public Task<HttpResponseMessage>? Answer { get; private set; }
+
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken ct)
         {
             var body = new StreamContent(new MemoryStream(Bytes)) { Headers = { ContentLength = kind == "short" ? Bytes.Length : null } };
@@ -153,7 +156,7 @@ public sealed class AllocationTests
                 body.Headers.TryAddWithoutValidation("Content-Encoding", "gzip");
             }
 
-            return Task.FromResult(new HttpResponseMessage { Content = body });
+            return Answer = Task.FromResult(new HttpResponseMessage { Content = body });
         }
 
         private static byte[] Compress(byte[] bytes)
