@@ -48,6 +48,30 @@ public sealed class ManualSiteTests(Chromium chromium) : IClassFixture<Chromium>
         await Assertions.Expect(opened.Locator("h2:target")).ToBeInViewportAsync();
     }
 
+    [Theory]
+    [InlineData("how many injectors")]
+    [InlineData("how many load generators")]
+    public async Task Search_SynonymOfOneWordOrTwo_ListsItsSectionFirst(string words)
+    {
+        var page = await OpenAsync("index.html");
+
+        await page.FillAsync("#search-query", words);
+
+        await Assertions.Expect(page.Locator("#search-results .item-title a").First).ToContainTextAsync("How many drones do I need");
+    }
+
+    [Fact]
+    public async Task Search_OnAPhone_FitsItsWidth()
+    {
+        var page = await OpenAsync("index.html");
+        await page.FillAsync("#search-query", "OrcaRunnerExtensions");
+        await page.Locator("#search-results .sr-item").First.WaitForAsync();
+
+        await page.SetViewportSizeAsync(360, 740);
+
+        Assert.Equal(360, await page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
+    }
+
     [Fact]
     public void Search_EachSection_HasAnAnchorOfItsPage()
     {

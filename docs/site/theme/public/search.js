@@ -36,6 +36,9 @@ const SYNONYMS = [
   ['feed', 'feeder'],
 ];
 
+// A synonym of two words counts as one.
+const WORD_OR_SYNONYM = new RegExp(`\\b(?:${SYNONYMS.flat().filter(one => one.includes(' ')).join('|')})s?\\b|${WORD.source}`, 'gu');
+
 /** @type {(name: string) => Promise<any>} */
 const load = name => fetch(`../${name}`).then(response => response.json());
 
@@ -52,7 +55,7 @@ const loading = Promise.all([load('sections.json'), load('index.json')]).then(([
 
 /** @type {(word: string) => string} A word finds all that begin with it, so "retries" finds "retry", and "stopped" finds "stops". */
 const stem = word =>
-  /^[a-z]+$/.test(word) ? word.replace(/(?<=..([^ls]))\1(?:ing|ed)$|(?<=.{4})(?:ies|ing|ion|ed|es|e|s|y)$/, '') : word;
+  /^[a-z ]+$/.test(word) ? word.replace(/(?<=..([^ls]))\1(?:ing|ed)$|(?<=.{4})(?:ies|ing|ion|ed|es|e|s|y)$/, '') : word;
 
 /** @type {(text: string) => string} */
 const escape = text => text.replace(/[^\w\s]/g, '\\$&');
@@ -81,7 +84,7 @@ const readTerms = (query, sections) => {
   };
 
   const phrases = [...query.matchAll(PHRASE)].map(([, phrase]) => toTerm(escape(phrase), true));
-  const words = query.replace(PHRASE, ' ').replaceAll('’', "'").match(WORD) ?? [];
+  const words = query.replace(PHRASE, ' ').replaceAll('’', "'").match(WORD_OR_SYNONYM) ?? [];
   const telling = words.filter(word => !FILLERS.has(word));
   const pairs = words.slice(1).map((word, i) => [words[i], word]).filter(pair => pair.every(word => telling.includes(word)));
   const ofPairs = pairs.map(pair => toTerm(pair.map(toPattern).join('\\w* '))).map(term => ({ ...term, rarity: term.rarity / 3 }));
