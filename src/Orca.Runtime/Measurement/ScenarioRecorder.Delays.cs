@@ -11,7 +11,8 @@ internal sealed partial class ScenarioRecorder
 
     public void CongestedRequest(MeasuredPart part, in RequestMeasurement request, long time)
     {
-        if (time >= DelayMeasurement.Shortest)
+        // These delays are compared with the requests' times, and an interrupted request has none.
+        if (time >= DelayMeasurement.Shortest && request.Failure?.Kind != HttpMeasurement.Interrupted)
         {
             var set = Shard[part];
             DelayMeasurement.Record(ref set.Step(request.Step).HttpOrNew().Congested, time, _precision);

@@ -48,6 +48,26 @@ public sealed class CpuOracleTests
         Assert.Equal((Verdict.Invalid, 0), (report.Verdict, report.Scenarios[0].Measured.Started));
     }
 
+    [Theory]
+    [InlineData(null, "http.p95")]
+    [InlineData(null, "http.p50")]
+    [InlineData(null, "http.mean")]
+    [InlineData("GET /item", "p50")]
+    [InlineData("call", "http.p50")]
+    [InlineData("call", "p50")]
+    [InlineData(null, "active.p50")]
+    public void Users_ManyRequestsAreCutInsideTheDrone_AreInvalid(string? subject, string statistic)
+    {
+        Limit[] limits = [new("work", subject, statistic, "< 100ms")];
+        CpuCase swamped = new(Pacing.Pace, Demand: 2.5) { InRequest = 1, WarmUp = 2, Seconds = 11, Grace = 0.2, Limits = limits };
+
+        var report = new CpuRun(swamped).Report;
+
+        var work = report.Scenarios[0].Measured;
+        Assert.InRange(work.Interrupted, work.Started / 4, work.Started - 1);
+        Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
+    }
+
     [Fact]
     public void Users_WithoutPauses_PassWithAWarning()
     {

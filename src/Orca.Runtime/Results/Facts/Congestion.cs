@@ -66,7 +66,8 @@ internal sealed class Congestion(Histogram probes)
             var requests = FindRequests(work, subject);
             var delays = new Histogram(work.Precision);
             requests.ForEach(http => delays.Add(http.Congested?.Times ?? new(work.Precision)));
-            return At(delays, requests.Sum(http => http.Requests), time);
+            var finished = requests.Sum(http => http.Requests - http.CountErrors(kind => kind == HttpMeasurement.Interrupted));
+            return At(delays, finished, time);
         }
 
         if (subject.Kind == Counted.Step)
