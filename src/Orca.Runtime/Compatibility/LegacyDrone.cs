@@ -11,7 +11,7 @@ internal static partial class LegacyDrone
     /// <remarks>Which times to the first byte are theirs is unknown. Taking the longest never makes an endpoint look too fast.</remarks>
     public static Histogram CompleteTimes(HttpMeasurement http)
     {
-        var broken = http.Broken - http.CountErrors(kind => kind == HttpMeasurement.Interrupted);
+        var broken = http.Broken - http.Cut;
         var (all, ended) = (http.FirstByte, Math.Max(0, http.Total.Count - broken));
         if (ended >= all.Count)
         {

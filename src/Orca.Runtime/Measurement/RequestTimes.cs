@@ -37,7 +37,7 @@ internal sealed class RequestTimes(int precision) : IMeasured<RequestTimes>
             sum.NotOk.Add(endpoint.Http.NotOk);
             sum.FirstByte.Add(endpoint.Http.FirstByte);
             sum.Broken += endpoint.Http.Broken;
-            sum.Interrupted += endpoint.Http.CountErrors(kind => kind == HttpMeasurement.Interrupted);
+            sum.Interrupted += endpoint.Http.Cut;
         }
 
         return sum;

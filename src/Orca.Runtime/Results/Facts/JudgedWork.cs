@@ -253,7 +253,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
             Counted.Step when set.Steps.GetValueOrDefault(name) is { } step && Math.Max(step.Interrupted, step.CutPolls) is var open =>
                 Share(open, step.Ok + step.Failed + open),
             Counted.Endpoint when (set.Endpoints.GetValueOrDefault(name) ?? set.OtherClients.GetValueOrDefault(name))?.Http is { } http =>
-                Share(http.CountErrors(error => error == HttpMeasurement.Interrupted), http.Requests),
+                Share(http.Cut, http.Requests),
             _ => 0,
         };
         var ofIterations = Share(counted + Math.Max(0, interrupted), set.Started + notStarted);

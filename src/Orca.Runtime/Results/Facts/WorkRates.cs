@@ -97,8 +97,7 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
     {
         Counted.Iterations => Cut.InRate,
         Counted.Step => CountedShareOfCut * (work.Steps.GetValueOrDefault(name)?.Interrupted ?? 0),
-        Counted.Endpoint when work.Endpoints.GetValueOrDefault(name)?.Http is { } http =>
-            CountedShareOfCut * http.CountErrors(error => error == HttpMeasurement.Interrupted),
+        Counted.Endpoint when work.Endpoints.GetValueOrDefault(name)?.Http is { } http => CountedShareOfCut * http.Cut,
         _ => 0,
     };
 
