@@ -201,6 +201,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>The errors of <see cref="CarriedFailed"/> and <see cref="InterruptedFailed"/>, by kind.</summary>
     public Dictionary<string, ErrorCount> ErrorsWithoutTime { get; init; } = new(StringComparer.Ordinal);
 
+    /// <summary>The errors of all iterations that the verdict counts as failed. A kind can occur twice.</summary>
+    public IEnumerable<KeyValuePair<string, ErrorCount>> AllErrors => Errors.Concat(ErrorsWithoutTime);
+
     /// <summary>If scenarios were left out: the names in shared thresholds that only other code contains. The counts are 0.</summary>
     public Dictionary<string, ErrorCount> NamesInCode { get; init; } = new(StringComparer.Ordinal);
 

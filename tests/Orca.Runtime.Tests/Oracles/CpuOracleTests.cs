@@ -68,6 +68,88 @@ public sealed class CpuOracleTests
         Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
     }
 
+    [Theory]
+    [InlineData(null, "http.ok.p50")]
+    [InlineData(null, "http.ok.mean")]
+    [InlineData(null, "http.ok.min")]
+    [InlineData("GET /item", "ok.p50")]
+    [InlineData("call", "ok.p50")]
+    [InlineData(null, "ok.p50")]
+    [InlineData(null, "ok.active.p50")]
+    public void Target_RejectedRequestsBeforeTheDroneFellBehind_IsNotBlamedForTheTimesOfTheOthers(string? subject, string statistic)
+    {
+        Limit[] limits = [new("work", subject, statistic, "< 100ms")];
+        CpuCase late = new(Pacing.Rate, Demand: 1.1) { InRequest = 1, WarmUp = 0, Rejecting = 0.4, Limits = limits };
+
+        var report = new CpuRun(late).Report;
+
+        Assert.InRange(report.Thresholds[0].Value ?? 0, 500, 5000);
+        Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
+    }
+
+    [Theory]
+    [InlineData(Pacing.Rate, 1.1, 53)]
+    [InlineData(Pacing.Pace, 4, 190)]
+    [InlineData(Pacing.Think, 4, 190)]
+    [InlineData(Pacing.FlatOut, 0.1, 500)]
+    public void Rate_MoreThanTheCpuAllows_IsUndecided(Pacing pacing, double demand, int rate)
+    {
+        Limit[] limits = [new("work", null, "rate", $">= {rate}/s")];
+
+        var report = new CpuRun(new(pacing, demand) { InRequest = 1, WarmUp = 0, Seconds = 10, Limits = limits }).Report;
+
+        Assert.True(report.Thresholds[0].Undecided);
+        Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
+    }
+
+    [Theory]
+    [InlineData(Pacing.Rate, 0.98, 60)]
+    [InlineData(Pacing.Think, 0.7, 70)]
+    public void Rate_MoreThanThePlanAsks_FailsAlsoOnABusyDrone(Pacing pacing, double demand, int rate)
+    {
+        Limit[] limits = [new("work", null, "rate", $">= {rate}/s")];
+
+        Assert.Equal(Verdict.Failed, new CpuRun(new(pacing, demand) { InRequest = 1, Limits = limits }).Report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(0.3, "errors", "< 1%")]
+    [InlineData(0.3, "http.errors", "< 1%")]
+    [InlineData(0.3, "http.p95", "< 1s")]
+    [InlineData(1, "http.ok.p95", "< 1s")]
+    [InlineData(1, "http.firstByte.p95", "< 1s")]
+    public void Requests_TimeOutInsideTheDrone_AreInvalid(double timeout, string statistic, string condition)
+    {
+        Limit[] limits = [new("work", null, statistic, condition)];
+
+        var report = new CpuRun(new(Pacing.Pace, Demand: 4 * timeout) { InRequest = 0.5, Timeout = timeout, Limits = limits }).Report;
+
+        Assert.Equal(0, report.Scenarios[0].Measured.Ok);
+        Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
+    }
+
+    [Fact]
+    public void Requests_OfTheWarmUpTimeOutInsideTheDroneAfterIt_AreInvalid()
+    {
+        CpuCase burst = new(Pacing.Think, Demand: 0.7) { InRequest = 0.5, Timeout = 0.3, Grace = 0.2, Drones = 2 };
+
+        var report = new CpuRun(burst).Report;
+
+        Assert.Equal(0, report.Scenarios[0].Measured.Failed);
+        Assert.Equal((Verdict.Invalid, "iterations-failed"), (report.Verdict, report.Reasons[0].Code));
+    }
+
+    [Fact]
+    public void Percentile_UnknownAsTheDronesBacklogOutlastsTheGrace_IsUndecided()
+    {
+        Limit[] limits = [new("work", null, "http.p95", "< 300ms")];
+        CpuCase behind = new(Pacing.Rate, Demand: 1.1) { InRequest = 1, WarmUp = 0, Seconds = 10, Grace = 0.2, Limits = limits };
+
+        var report = new CpuRun(behind with { Latency = 0.05 }).Report;
+
+        Assert.Equal((Verdict.Invalid, true, true), (report.Verdict, report.Thresholds[0].Unknown, report.Thresholds[0].Undecided));
+    }
+
     [Fact]
     public void Users_WithoutPauses_PassWithAWarning()
     {
@@ -85,28 +167,43 @@ public sealed class CpuOracleTests
     }
 
     [Fact]
+    public void Target_TimesOutFarBeyondTheWaitsOfABusyDrone_Fails() =>
+        Assert.Equal(Verdict.Failed, new CpuRun(new(Pacing.Rate, Demand: 0.98) { Latency = 5, Timeout = 2, InRequest = 1 }).Report.Verdict);
+
+    [Fact]
     public void Users_AllBeginAtOnceInALongRun_Pass() =>
         Assert.Equal(Verdict.Passed, new CpuRun(new(Pacing.Think, Demand: 0.7) { WarmUp = 0, Seconds = 60 }).Report.Verdict);
 
     private static IEnumerable<Violation> Check(CpuRun run)
     {
         var (drawn, report) = (run.Case, run.Report);
-        var isTooSlow = drawn.Latency > 0.3 && drawn.Limits.Length > 0;
+        var isTooSlow = drawn.Latency > drawn.Timeout || (drawn.Latency > 0.3 && drawn.Limits is [{ Statistic: not "rate" }]);
         var hasSpare = drawn.Demand <= 0.25;
 
         // Users that begin at once can break a limit by waiting for each other, and with a pace they stay together.
         var hasWaves = drawn.WarmUp == 0 || (drawn.Pacing is Pacing.Pace or Pacing.PaceInCode && report.Thresholds.Any(one => !one.Passed));
 
+        // Only the requests that the drones get to count, so most of them can be the first ones.
+        var mayFail = isTooSlow || run.RejectedShare > 0.5;
+
+        // A short grace period can end during think time. The plan is then the cause.
+        var cutsThinking = drawn.Grace < 3 && report.Reasons is [{ AdviceCode: "raise-grace" }, ..];
+        var namesCause = cutsThinking || report.Reasons is [{ Cause: InvalidCause.Generator }, ..];
+
+        // A wave can keep its own users waiting for most of a short timeout.
+        var showsTarget = hasSpare && !(drawn.Timeout < 1 && drawn.Pacing != Pacing.Rate && drawn.InRequest > 0);
+        var mustPass = showsTarget && !isTooSlow && !hasWaves && !cutsThinking;
+
         // A user's next iteration waits for the answer, too.
         var due = drawn.AskedRate * (drawn.Pacing == Pacing.Think ? 2 / (2 + drawn.Latency + CpuCase.Cost) : 1);
         (bool Holds, string Fault)[] laws =
         [
-            (isTooSlow || report.Verdict != Verdict.Failed, "A healthy target fails"),
+            (mayFail || report.Verdict != Verdict.Failed, "A healthy target fails"),
             (report.Verdict != Verdict.Passed || run.LoggedRate >= 0.85 * due, "A run passes without its load"),
-            (report.Verdict != Verdict.Invalid || report.Reasons[0].Cause == InvalidCause.Generator, "The generator isn't named"),
+            (report.Verdict != Verdict.Invalid || namesCause, "The generator isn't named"),
             (!isTooSlow || report.Verdict != Verdict.Passed, "A slow target passes"),
-            (!isTooSlow || !hasSpare || report.Verdict == Verdict.Failed, "A slow target is excused, though the drones had CPU time"),
-            (isTooSlow || !hasSpare || hasWaves || report.Verdict == Verdict.Passed, "A run with CPU time to spare doesn't pass"),
+            (!isTooSlow || !showsTarget || report.Verdict == Verdict.Failed, "A slow target is excused, though the drones had CPU time"),
+            (!mustPass || report.Verdict == Verdict.Passed, "A run with CPU time to spare doesn't pass"),
         ];
         var details = $"{run.LoggedRate:0}/s of {due:0}/s, {drawn.Limits.FirstOrDefault()}. {report.Sentence}";
         return laws.Where(law => !law.Holds).Select(law => new Violation(26, law.Fault, details));

@@ -29,7 +29,12 @@ internal sealed record CpuCase(Pacing Pacing, double Demand)
 
     public double Latency { get; init; } = 0.003;
 
+    /// <summary>Gets the share of the run, from its start, in which the target answers 429.</summary>
+    public double Rejecting { get; init; }
+
     public double Grace { get; init; } = 30;
+
+    public double Timeout { get; init; } = 30;
 
     public int Drones { get; init; } = 1;
 
@@ -43,21 +48,35 @@ internal sealed record CpuCase(Pacing Pacing, double Demand)
 
     public static CpuCase Draw(Random random)
     {
-        return new(Pick(Pacing.Rate, Pacing.Think, Pacing.Pace, Pacing.PaceInCode), Pick(0.1, 0.25, 0.7, 1.1, 1.3, 2, 4))
+        CpuCase drawn = new(Pick(Pacing.Rate, Pacing.Think, Pacing.Pace, Pacing.PaceInCode), Pick(0.1, 0.25, 0.7, 1.1, 1.3, 2, 4))
         {
             InRequest = Pick(0, 0.5, 1),
             Latency = Pick(0.003, 0.003, 0.05, 0.8),
             Drones = random.Next(1, 3),
             WarmUp = Pick(0, 4),
+            Blocks = Pick(false, false, true),
+            Grace = Pick(0.2, 3, 30),
+            Timeout = Pick(0.3, 30, 30),
+            Seconds = Pick(10, 16, 24),
+            Rejecting = Pick(0, 0, 0.4),
+        };
+
+        // Users wait for the answers, so they are sure to reach only a part of the rate.
+        var leastRate = (int)((drawn.Pacing == Pacing.Rate ? 0.95 : 0.6) * drawn.AskedRate);
+        return drawn with
+        {
             Limits = Pick<Limit[]>(
                 [],
+                [new("work", null, "rate", $">= {leastRate}/s")],
                 [new("work", null, "http.p95", "< 300ms")],
                 [new("work", null, "http.mean", "< 300ms")],
                 [new("work", "call", "p99", "< 300ms")],
                 [new("work", "GET /item", "p50", "< 300ms")],
-                [new("work", null, "active.p90", "< 300ms")]),
-            Blocks = Pick(false, false, true),
-            Grace = Pick(3, 30),
+                [new("work", null, "active.p90", "< 300ms")],
+                [new("work", null, "http.ok.p50", "< 300ms")],
+                [new("work", "call", "ok.mean", "< 300ms")],
+                [new("work", null, "ok.active.p50", "< 300ms")],
+                [new("work", null, "http.firstByte.p50", "< 300ms")]),
         };
 
         T Pick<T>(params T[] choices) => choices[random.Next(choices.Length)];
@@ -75,11 +94,13 @@ internal sealed class CpuRun : ILoadTest
         LoadStage load = drawn.Pacing == Pacing.Rate
             ? Load.Rate(drawn.AskedRate).For(seconds: drawn.Seconds)
             : Load.Users(2 * drawn.AskedRate).For(seconds: drawn.Seconds);
-        Case whole = new([new("work", [load], []) { Pace = drawn.Pacing == Pacing.Pace ? 2 : 0 }], new() { Latency = drawn.Latency })
+        TargetKind target = new() { Latency = drawn.Latency, Failing = "*", Status = 429, FailsTo = drawn.Rejecting * drawn.Seconds };
+        Case whole = new([new("work", [load], []) { Pace = drawn.Pacing == Pacing.Pace ? 2 : 0 }], target)
         {
             Drones = drawn.Drones,
             WarmUp = drawn.WarmUp,
             Grace = drawn.Grace,
+            Timeout = drawn.Timeout,
             Limits = [.. drawn.Limits],
         };
         _run = new(whole) { Tests = (_, _) => this, RequestCost = drawn.InRequest * CpuCase.Cost, Blocks = drawn.Blocks };
@@ -93,6 +114,10 @@ internal sealed class CpuRun : ILoadTest
     /// <summary>Gets the rate of the requests that the target logged in the measured time.</summary>
     public double LoggedRate =>
         _run.Target.Log.Count(served => served.Arrived >= Case.WarmUp && served.Arrived < Case.Seconds) / (Case.Seconds - Case.WarmUp);
+
+    /// <summary>Gets the share of the requests after the warm-up that the target rejected.</summary>
+    public double RejectedShare => _run.Target.Log.Where(served => served.Arrived >= Case.WarmUp)
+        .Select(served => served.Status == 429 ? 1 : 0).DefaultIfEmpty().Average();
 
     public async ValueTask RunAsync(VirtualUser user, CancellationToken ct)
     {

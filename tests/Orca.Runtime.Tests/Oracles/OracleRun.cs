@@ -277,7 +277,7 @@ internal sealed class OracleRun
         Problem? problem = null;
         _ = KeepProblemAsync();
         engine.ExtendLease(Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.Late } ? 0 : long.MaxValue);
-        Cpus.ElementAtOrDefault(rank)?.Watch(engine.MeasureHealth());
+        Cpus.ElementAtOrDefault(rank)?.Watch(engine.MeasureHealth(), start);
         engine.Start(share, start.Ticks);
         engine.Synchronize(start.Ticks, ClockError);
         engine.Follow(Case.Changes);

@@ -1,4 +1,5 @@
 using Orca.Measurement;
+using Orca.Measurement.Histograms;
 using Orca.Tests.Execution;
 using Orca.Tests.Simulation;
 
@@ -9,16 +10,23 @@ internal sealed class SimulatedCpu(DrivenDispatcher dispatcher, HttpMessageHandl
     : DelegatingHandler(target)
 {
     private DroneHealthProbe? _probe;
+    private Histogram? _idle;
     private TimeSpan _used;
 
     /// <summary>Gets whether the work blocks the drone's only thread, and leaves the CPU idle.</summary>
     public bool Blocks { get; init; }
 
-    public void Watch(DroneHealthProbe probe) => _probe = probe;
+    /// <summary>Takes the drone's probe. Its delays count from a second before the start on, as those of a real drone do.</summary>
+    public void Watch(DroneHealthProbe probe, TimeSpan start)
+    {
+        _probe = probe;
+        var wait = start - time.Now - TimeSpan.FromSeconds(1);
+        time.CreateTimer(_ => _idle = probe.Sample().SchedulingDelay, null, wait, Timeout.InfiniteTimeSpan);
+    }
 
     public DroneHealth Sample(TimeSpan elapsed) => new()
     {
-        SchedulingDelay = _probe!.Sample().SchedulingDelay,
+        SchedulingDelay = _probe!.Sample().SchedulingDelay.Since(_idle!),
         Processors = 1,
         Elapsed = elapsed,
         Processor = Blocks ? default : _used,

@@ -34,6 +34,25 @@ internal sealed class Congestion(Histogram probes)
         return new(work.QueuedTicks + (Prevails(work) ? (long)Math.Min(waited, work.CongestedTicks - work.PacedTicks) : 0));
     }
 
+    /// <summary>Returns the largest share of their time that users can have lost in the drones.</summary>
+    public static double BoundLostShare(ScenarioMeasurement work) =>
+        work.UserTime > TimeSpan.Zero ? Math.Min(1, (double)(work.QueuedTicks + work.CongestedTicks) / work.UserTime.Ticks) : 0;
+
+    /// <summary>Returns whether congestion can explain most of the time of the iterations that timed out.</summary>
+    /// <remarks>They count as the slowest iterations, and the one in their middle decides.</remarks>
+    public bool ExplainsTimeouts(ScenarioMeasurement work)
+    {
+        var timeouts = Math.Max(WorkRates.CountTimeouts(work.Errors), work.Requests.Sum(http => WorkRates.CountTimeouts(http.Errors)));
+        if (timeouts == 0 || work.Finished == 0)
+        {
+            return false;
+        }
+
+        var percentile = 100 - (50 * Math.Min(1, (double)timeouts / work.Finished));
+        Statistic middle = new(StatisticKind.Percentile) { Percentile = percentile, OfActive = true };
+        return EstimateDelay(work, (Counted.Iterations, ""), middle) > MostOfTheTime * work.Active(ok: null).ValueAt(percentile);
+    }
+
     /// <summary>Estimates the nanoseconds that congestion can have added to a threshold's time.</summary>
     /// <param name="work">The work of the threshold's scenario.</param>
     /// <param name="subject">Whose times they are.</param>
@@ -66,8 +85,7 @@ internal sealed class Congestion(Histogram probes)
             var requests = FindRequests(work, subject);
             var delays = new Histogram(work.Precision);
             requests.ForEach(http => delays.Add(http.Congested?.Times ?? new(work.Precision)));
-            var finished = requests.Sum(http => http.Requests - http.CountErrors(kind => kind == HttpMeasurement.Interrupted));
-            return At(delays, finished, time);
+            return At(delays, requests.Sum(http => http.Requests - http.Cut), time);
         }
 
         if (subject.Kind == Counted.Step)

@@ -83,7 +83,8 @@ internal sealed class DroneDelays
         var wereFull = _members.Any(member => member.BusiestShare >= BusyMachine || member.Newest!.Health.MachineShare >= BusyMachine);
         var wereLate = work.Lateness.ValueAt(50) >= SwampingDelay || _schedulingDelay.Value.ValueAt(95) >= SwampingDelay;
         var wereCongested = Congestion.Prevails(work) && 100.0 * work.CongestedTicks >= SwampingDelay * (double)Math.Max(1, work.Started);
-        return wereFull ? wereLate || wereCongested : wereCongested && _members.Any(HadBlockedThreads);
+        var wereFarBehind = wereFull ? wereLate || wereCongested : wereCongested && _members.Any(HadBlockedThreads);
+        return wereFarBehind || Congestion.ExplainsTimeouts(work);
     }
 
     /// <summary>Gets the maximum p99 of the delays, in nanoseconds: a fixed time or a share of the p99 of the service time, whichever is greater.</summary>

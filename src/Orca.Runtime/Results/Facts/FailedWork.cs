@@ -162,7 +162,7 @@ internal sealed class FailedWork
         }
 
         var isPart = Work.Uncovered.Count > 0 && Work.Covered > 0 && !HasBrokenLimit;
-        var errors = (isPart ? Work.Uncovered : Work.Errors.Concat(Work.ErrorsWithoutTime))
+        var errors = (isPart ? Work.Uncovered : Work.AllErrors)
             .Where(error => error.Key != excused && !LimitKind.Contains(error.Key))
             .GroupBy(error => error.Key, error => error.Value)
             .ToDictionary(kind => kind.Key, kind => kind.First() with { Count = kind.Sum(error => error.Count) });

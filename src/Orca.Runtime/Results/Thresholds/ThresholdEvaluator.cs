@@ -174,6 +174,7 @@ internal static class ThresholdEvaluator
         return threshold.Statistic switch
         {
             { Kind: StatisticKind.HttpErrors } => ofRequests,
+            { Kind: StatisticKind.Errors } when threshold.Step is null => set.AllErrors,
             { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false } =>
                 threshold.Step is null ? set.Errors : set.Steps.GetValueOrDefault(threshold.Step)?.Errors ?? ofRequests,
             _ => [],
@@ -229,13 +230,28 @@ internal static class ThresholdEvaluator
             return ThresholdReading.Missing($"{Name(threshold)} has no such times: {which} in the measured time.", "ms");
         }
 
-        return statistic.Kind switch
+        ThresholdReading reading = statistic.Kind switch
         {
             StatisticKind.Mean => new(times.Mean / 1e6, "ms"),
             StatisticKind.Min => new(times.Min / 1e6, "ms"),
             StatisticKind.Max => Percentile(threshold, times, 100, 1e6, "ms") with { Few = false },
             _ => Percentile(threshold, times, statistic.Percentile, 1e6, "ms"),
         };
+        return reading with { Times = times.Count };
+    }
+
+    /// <summary>Returns the share of the finished work that a time is about, such as that of <c>ok.p95</c> or of the first byte.</summary>
+    public static double ShareOfTimes(Threshold threshold, JudgedWork work)
+    {
+        var time = threshold.Statistic;
+        if (time is { Ok: null, OfRequests: not RequestFigure.FirstByte })
+        {
+            return 1;
+        }
+
+        var ofAll = time with { Ok = null, OfRequests = time.OfRequests is null ? null : RequestFigure.Total };
+        var (own, all) = (Read(threshold, work).Times, Read(threshold with { Statistic = ofAll }, work).Times);
+        return own > 0 && own < all ? (double)own / all : 1;
     }
 
     private static ThresholdReading Percentile(Threshold threshold, Histogram times, double percentile, double scale, string unit) =>
@@ -354,6 +370,9 @@ internal sealed record ThresholdReading(double? Value, string Unit)
 
     /// <summary>The percentile, or null for other statistics.</summary>
     public double? Percentile { get; init; }
+
+    /// <summary>For a time, from how many it comes.</summary>
+    public long Times { get; init; }
 
     /// <summary>For a statistic of requests, the share of them that has no such time.</summary>
     public double Untimed { get; init; }

@@ -46,6 +46,9 @@ internal sealed class Excuses(RunOutcome run)
         // The drones were so far behind that responses may have waited inside them for good.
         new(Excuse.Swamped, one => WereSwamped(one) && CanBeUnanswered(one)) { OnlyAtEnd = true },
 
+        // Congestion took most of the iterations' time. That can cost load, and outlast a short grace period.
+        new(Excuse.Swamped, one => IsLowForCongestion(one) || IsUnknownForCongestion(one)),
+
         // The identity provider gave no token in time.
         new(Excuse.NoToken, one => run.Judged.Swarm.Tokens?.Lapsed > 0 && CanBeUnauthorized(one)) { OnlyAtEnd = true },
 
@@ -72,12 +75,21 @@ internal sealed class Excuses(RunOutcome run)
     /// <summary>Returns how many milliseconds of a time were the drones' own delay, at the same percentile over all drones.</summary>
     public double OwnDelay(Violation one)
     {
-        // Drones measure their delays and missing load for the whole scenario, and all of that can have been in one stage.
-        var (statistic, share) = (one.Planned!.Statistic, StageThresholds.GetShare(one.Planned, WorkOf(one)));
-        var isResponse = one.Planned.Step is null && statistic is { OfService: false, Of: null, OfRequests: null };
-        var tail = share < 1 ? statistic with { Percentile = 100 - (share * (100 - statistic.Percentile)) } : statistic;
-        var delay = WorkOf(one).Delays.EstimateDelay(tail, isResponse, SetOf(one), ThresholdEvaluator.SubjectOf(AsJudged(one), SetOf(one)));
-        return delay / (statistic.Kind == StatisticKind.Mean ? share : 1);
+        var (threshold, work, set) = (AsJudged(one), WorkOf(one), SetOf(one));
+        var time = threshold.Statistic;
+        var isResponse = threshold.Step is null && time is { OfService: false, Of: null, OfRequests: null };
+
+        // Drones measure their delays for all work of a scenario. The longest can all be in one stage, or in the work that was ok.
+        var share = StageThresholds.GetShare(threshold, work) * ThresholdEvaluator.ShareOfTimes(threshold, work);
+        return time.Kind switch
+        {
+            _ when share >= 1 || time.Kind == StatisticKind.Max => Estimate(time),
+            StatisticKind.Mean => Math.Min(Estimate(time) / share, Estimate(time with { Kind = StatisticKind.Max })),
+            _ => Estimate(time with { Kind = StatisticKind.Percentile, Percentile = 100 - (share * (100 - time.Percentile)) }),
+        };
+
+        double Estimate(Statistic statistic) =>
+            work.Delays.EstimateDelay(statistic, isResponse, set, ThresholdEvaluator.SubjectOf(threshold, set));
     }
 
     /// <summary>Returns what a rate or a count could have been if the drones had delivered the whole load.</summary>
@@ -147,7 +159,19 @@ internal sealed class Excuses(RunOutcome run)
 
     // Delays that are tiny beside the grace period don't explain iterations that outlast all of it.
     private bool OutlastedGrace(Violation one) => one.Rule is Rule.NoneFinished or Rule.PollsUnfinished
-        && 10 * run.Judged.Delays.EstimateDelay(new(StatisticKind.Max), isResponse: true, SetOf(one)) < run.Plan.Grace.TotalMilliseconds;
+        && 10 * FindLongestDelay(one) < run.Plan.Grace;
+
+    private TimeSpan FindLongestDelay(Violation one) =>
+        TimeSpan.FromMilliseconds(WorkOf(one).Delays.EstimateDelay(new(StatisticKind.Max), isResponse: true, SetOf(one)));
+
+    private bool IsCongested(Violation one) => WorkOf(one).Delays.Congestion.Prevails(SetOf(one));
+
+    private bool IsLowForCongestion(Violation one) => IsLowAmount(one) && IsCongested(one)
+        && (ScenariosOf(one).Any(scenario => WorkOf(one).RatesOf(scenario).FellBehind == FellBehind.Yes)
+            || Holds(one, one.Result!.Value!.Value / (1 - Congestion.BoundLostShare(SetOf(one)))));
+
+    private bool IsUnknownForCongestion(Violation one) =>
+        one.Result is { Unknown: true } && IsCongested(one) && FindLongestDelay(one) >= run.Plan.Grace && HoldsWithoutOwnDelay(one);
 
     private bool WereLate(int scenario) => run.Totals.Measured[scenario] is var work && (!run.Judged.Delays.KeptUp(work)
         || run.Judged.DroppedAfterStalls(scenario)
@@ -156,19 +180,24 @@ internal sealed class Excuses(RunOutcome run)
     private bool HoldsWithoutOwnDelay(Violation one) => one is { Planned.Operator: "<" or "<=", Result.Value: { } value }
         && StatisticText.IsTime(one.Planned.Statistic) && Holds(one, value - OwnDelay(one));
 
-    /// <summary>Whether a drone lacked CPU time or threads, and the drones were half a second behind.</summary>
-    private bool WereSwamped(Violation one) => WorkOf(one).Delays.WereSwamped(SetOf(one));
+    private bool WereSwamped(Violation one) => WorkOf(one).Delays.WereSwamped(SetOf(one)) || AreTimeoutsOfCongestedWarmUp(one);
 
-    /// <summary>Whether requests that timed out or never ended explain a violation.</summary>
+    // An iteration that began in the warm-up has its times there, but its failure counts if it ends later.
+    private bool AreTimeoutsOfCongestedWarmUp(Violation one) =>
+        WorkRates.CountTimeouts(SetOf(one).ErrorsWithoutTime) > WorkRates.CountTimeouts(SetOf(one).Errors)
+        && ScenariosOf(one).Any(scenario => WorkOf(one).Delays.Congestion.ExplainsTimeouts(run.Totals.WarmUp[scenario]));
+
+    /// <summary>Whether requests that timed out, never ended, or came late explain a violation.</summary>
     private bool CanBeUnanswered(Violation one) => one switch
     {
         { Rule: Rule.StuckUsers } or { Planned.Statistic.Kind: StatisticKind.Stuck } => true,
         { Rule: Rule.ArrivalsDropped } when run.IndexOf(one.Scenario) is var scenario =>
             !run.Judged.ThinksTooLong(scenario, run.Judged.ArrivalsDue(one.Scenario), run.Planned[scenario].MaxUsers),
         { Result.Value: null } when SetOf(one) is { Finished: 0, Interrupted: > 0 } => true,
+        { Result.Value: null, Planned.Statistic: { Ok: true } or { OfRequests: RequestFigure.FirstByte } } =>
+            SetOf(one).Interrupted > 0 || SetOf(one).Errors.Keys.Any(IsUnanswered),
         { Result.Unknown: true } => HoldsWithoutOwnDelay(one),
-        _ when IsLowAmount(one) => SetOf(one).Interrupted > 0 || SetOf(one).Errors.Keys.Any(IsUnanswered),
-        _ => IsUndoneWork(one) || (HasFailures(one, IsUnanswered) && !OtherFailuresBreak(one)),
+        _ => IsLowAmount(one) || IsUndoneWork(one) || (HasFailures(one, IsUnanswered) && !OtherFailuresBreak(one)),
     };
 
     /// <summary>Whether requests without a valid token explain a violation. A refusal is quick, so it breaks no limit on a time.</summary>
@@ -244,7 +273,7 @@ internal sealed class Excuses(RunOutcome run)
     private IEnumerable<KeyValuePair<string, ErrorCount>> FailuresOf(Violation one) => one switch
     {
         { Rule: Rule.IterationsFailed } when run.Failed[run.IndexOf(one.Scenario)].Work is var work =>
-            work.Errors.Count > 0 ? work.Errors : work.Requests.SelectMany(http => http.Errors),
+            work.AllErrors.Any() ? work.AllErrors : work.Requests.SelectMany(http => http.Errors),
         { Rule: Rule.StartsFailed } => new StartWork(run, run.IndexOf(one.Scenario)).Errors,
         { Planned.Operator: "<" or "<=" or "==", Result.Value: not null } => ThresholdEvaluator.FailuresOf(AsJudged(one), SetOf(one)),
         _ => [],
