@@ -104,6 +104,9 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>The part of each finished iteration's active time. Drones before 2.8 send none of the figures from here on.</summary>
     public DelayMeasurement? Congested;
 
+    /// <summary>The active times of the iterations that timed out while the drone was congested for most of that time.</summary>
+    public DelayMeasurement? CongestedTimeouts;
+
     /// <summary>The active time of all iterations, also of interrupted ones. That of a user counts within its measured time.</summary>
     public long ActiveTicks;
 
@@ -177,7 +180,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Count(87, static set => ref set.PacedTicks, SnapshotReader.MostTicks)
         .Count(88, static set => ref set.Paces)
         .Count(89, static set => ref set.Actives)
-        .Parts(90, static set => set.OtherClients, inSeries: false);
+        .Parts(90, static set => set.OtherClients, inSeries: false)
+        .Part(91, static set => ref set.CongestedTimeouts);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()

@@ -4,7 +4,11 @@ namespace Orca.Measurement;
 internal sealed partial class ScenarioRecorder
 {
     /// <summary>Records for how many nanoseconds of a finished iteration's active time the drone was congested.</summary>
-    public void Congested(MeasuredPart part, long time) => DelayMeasurement.Record(ref Shard[part].Congested, time, _precision);
+    public void Congested(MeasuredPart part, long time, long active, string? kind)
+    {
+        DelayMeasurement.Record(ref Shard[part].Congested, time, _precision);
+        RecordIfTimedOut(ref Shard[part].CongestedTimeouts, kind, time, active);
+    }
 
     public void CongestedStep(MeasuredPart part, int step, long time) =>
         DelayMeasurement.Record(ref Shard[part].Step(step).Congested, time, _precision);
@@ -12,12 +16,16 @@ internal sealed partial class ScenarioRecorder
     public void CongestedRequest(MeasuredPart part, in RequestMeasurement request, long time)
     {
         // These delays are compared with the requests' times, and an interrupted request has none.
-        if (time >= DelayMeasurement.Shortest && request.Failure?.Kind != HttpMeasurement.Interrupted)
+        if (time < DelayMeasurement.Shortest || request.Failure?.Kind == HttpMeasurement.Interrupted)
         {
-            var set = Shard[part];
-            DelayMeasurement.Record(ref set.Step(request.Step).HttpOrNew().Congested, time, _precision);
-            DelayMeasurement.Record(ref set.Endpoint(request.Endpoint).Congested, time, _precision);
+            return;
         }
+
+        var set = Shard[part];
+        var ofStep = set.Step(request.Step).HttpOrNew();
+        DelayMeasurement.Record(ref ofStep.Congested, time, _precision);
+        DelayMeasurement.Record(ref set.Endpoint(request.Endpoint).Congested, time, _precision);
+        RecordIfTimedOut(ref ofStep.CongestedTimeouts, request.Failure?.Kind, time, request.Time);
     }
 
     /// <summary>Adds an iteration's active nanoseconds within the measured time, their congested part, and its paced part.</summary>
@@ -38,5 +46,13 @@ internal sealed partial class ScenarioRecorder
         var set = Shard.Measured;
         set.QueuedTicks += time.Ticks;
         set.NeverBegan += neverBegan ? 1 : 0;
+    }
+
+    private void RecordIfTimedOut(ref DelayMeasurement? timeouts, string? kind, long congested, long time)
+    {
+        if (kind is not null && HttpMeasurement.IsTimeout(kind) && 2 * congested > time)
+        {
+            DelayMeasurement.Record(ref timeouts, time, _precision);
+        }
     }
 }

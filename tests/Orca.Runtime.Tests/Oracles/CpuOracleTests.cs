@@ -92,6 +92,8 @@ public sealed class CpuOracleTests
     [InlineData(Pacing.Pace, 4, 190)]
     [InlineData(Pacing.Think, 4, 190)]
     [InlineData(Pacing.FlatOut, 0.1, 500)]
+    [InlineData(Pacing.FlatOut, 4, 500)]
+    [InlineData(Pacing.Iterations, 0.1, 500)]
     public void Rate_MoreThanTheCpuAllows_IsUndecided(Pacing pacing, double demand, int rate)
     {
         Limit[] limits = [new("work", null, "rate", $">= {rate}/s")];
@@ -99,6 +101,7 @@ public sealed class CpuOracleTests
         var report = new CpuRun(new(pacing, demand) { InRequest = 1, WarmUp = 0, Seconds = 10, Limits = limits }).Report;
 
         Assert.True(report.Thresholds[0].Undecided);
+        Assert.DoesNotContain("Infinity", report.Thresholds[0].Reason, StringComparison.Ordinal);
         Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
     }
 
@@ -128,6 +131,17 @@ public sealed class CpuOracleTests
         Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
     }
 
+    [Theory]
+    [InlineData(1.05, 0.003, Verdict.Invalid)]
+    [InlineData(0.25, 0.3, Verdict.Failed)]
+    public void Test_TimesOutAfterItsResponsesCame_FailsOnlyForASlowTarget(double demand, double latency, Verdict verdict)
+    {
+        var report = new CpuRun(new(Pacing.Rate, demand) { Latency = latency, Deadline = 0.2, WarmUp = 0, Seconds = 10 }).Report;
+
+        Assert.Equal(verdict, report.Verdict);
+        Assert.Contains(report.Reasons, reason => reason.Code == "iterations-failed");
+    }
+
     [Fact]
     public void Requests_OfTheWarmUpTimeOutInsideTheDroneAfterIt_AreInvalid()
     {
@@ -137,6 +151,42 @@ public sealed class CpuOracleTests
 
         Assert.Equal(0, report.Scenarios[0].Measured.Failed);
         Assert.Equal((Verdict.Invalid, "iterations-failed"), (report.Verdict, report.Reasons[0].Code));
+    }
+
+    [Theory]
+    [InlineData(null, "errors", "< 1", Verdict.Invalid)]
+    [InlineData(null, "http.errors", "< 1", Verdict.Invalid)]
+    [InlineData(null, "rate", ">= 100/s", Verdict.Failed)]
+    [InlineData(null, "ok.count", ">= 1000", Verdict.Failed)]
+    [InlineData("misspelled", "ok.p95", "< 5s", Verdict.Failed)]
+    public void Stall_MakesAFewRequestsTimeOut_ExcusesOnlyThose(string? subject, string statistic, string condition, Verdict verdict)
+    {
+        Limit[] limits = [new("work", subject, statistic, condition)];
+
+        var report = new CpuRun(new(Pacing.Think, Demand: 0.2) { InRequest = 1, Timeout = 0.3, Stall = 0.45, Limits = limits }).Report;
+
+        Assert.InRange(report.Scenarios[0].Measured.Failed, 1, 10);
+        Assert.Equal(verdict, report.Verdict);
+    }
+
+    [Fact]
+    public void Target_FreezesLongAfterTheUsersBeganAtOnce_Fails()
+    {
+        CpuCase frozen = new(Pacing.Think, Demand: 0.5) { InRequest = 1, WarmUp = 0, Timeout = 1.5, FreezesAt = 15 };
+
+        var report = new CpuRun(frozen).Report;
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+    }
+
+    [Fact]
+    public void Threshold_OnATimeShorterThanTheDronesDelay_NamesNoLongerDelay()
+    {
+        Limit[] limits = [new("work", null, "ok.active.p50", "< 1ms")];
+
+        var result = new CpuRun(new(Pacing.Think, Demand: 0.7) { WarmUp = 0, Rejecting = 0.9, Limits = limits }).Report.Thresholds[0];
+
+        Assert.Matches(@"^It was (\S+ m?s), but up to \1 of that", result.Reason);
     }
 
     [Fact]
@@ -167,8 +217,12 @@ public sealed class CpuOracleTests
     }
 
     [Fact]
-    public void Target_TimesOutFarBeyondTheWaitsOfABusyDrone_Fails() =>
-        Assert.Equal(Verdict.Failed, new CpuRun(new(Pacing.Rate, Demand: 0.98) { Latency = 5, Timeout = 2, InRequest = 1 }).Report.Verdict);
+    public void Target_TimesOutFarBeyondTheWaitsOfABusyDrone_Fails()
+    {
+        CpuCase busy = new(Pacing.Rate, Demand: 0.98) { Latency = 5, Timeout = 2, InRequest = 1 };
+
+        Assert.Equal(Verdict.Failed, new CpuRun(busy).Report.Verdict);
+    }
 
     [Fact]
     public void Users_AllBeginAtOnceInALongRun_Pass() =>
@@ -177,8 +231,7 @@ public sealed class CpuOracleTests
     private static IEnumerable<Violation> Check(CpuRun run)
     {
         var (drawn, report) = (run.Case, run.Report);
-        var isTooSlow = drawn.Latency > drawn.Timeout || (drawn.Latency > 0.3 && drawn.Limits is [{ Statistic: not "rate" }]);
-        var hasSpare = drawn.Demand <= 0.25;
+        var (isTooSlow, showsTarget) = (drawn.IsTooSlow, drawn.ShowsTarget);
 
         // Users that begin at once can break a limit by waiting for each other, and with a pace they stay together.
         var hasWaves = drawn.WarmUp == 0 || (drawn.Pacing is Pacing.Pace or Pacing.PaceInCode && report.Thresholds.Any(one => !one.Passed));
@@ -189,9 +242,6 @@ public sealed class CpuOracleTests
         // A short grace period can end during think time. The plan is then the cause.
         var cutsThinking = drawn.Grace < 3 && report.Reasons is [{ AdviceCode: "raise-grace" }, ..];
         var namesCause = cutsThinking || report.Reasons is [{ Cause: InvalidCause.Generator }, ..];
-
-        // A wave can keep its own users waiting for most of a short timeout.
-        var showsTarget = hasSpare && !(drawn.Timeout < 1 && drawn.Pacing != Pacing.Rate && drawn.InRequest > 0);
         var mustPass = showsTarget && !isTooSlow && !hasWaves && !cutsThinking;
 
         // A user's next iteration waits for the answer, too.

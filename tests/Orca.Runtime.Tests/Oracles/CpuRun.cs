@@ -12,6 +12,7 @@ public enum Pacing
     PaceInCode,
     ThinkInBranches,
     FlatOut,
+    Iterations,
 }
 
 /// <summary>A test whose iterations send one request and cost CPU time. Times are in seconds.</summary>
@@ -32,9 +33,18 @@ internal sealed record CpuCase(Pacing Pacing, double Demand)
     /// <summary>Gets the share of the run, from its start, in which the target answers 429.</summary>
     public double Rejecting { get; init; }
 
+    /// <summary>Gets for how long one piece of work takes the CPU of the first drone, five seconds after the start.</summary>
+    public double Stall { get; init; }
+
+    /// <summary>Gets from when the target answers nothing for four seconds.</summary>
+    public double FreezesAt { get; init; } = 1e6;
+
     public double Grace { get; init; } = 30;
 
     public double Timeout { get; init; } = 30;
+
+    /// <summary>Gets the time for the request and the computing, after which the test itself throws a timeout.</summary>
+    public double Deadline { get; init; } = 1e6;
 
     public int Drones { get; init; } = 1;
 
@@ -45,6 +55,11 @@ internal sealed record CpuCase(Pacing Pacing, double Demand)
     public Limit[] Limits { get; init; } = [];
 
     public int AskedRate => (int)(Demand * Drones / Cost);
+
+    public bool IsTooSlow => Latency > Timeout || (Latency > 0.3 && Limits is [{ Statistic: not "rate" }]);
+
+    /// <summary>Gets whether the drones have CPU time to spare, and no wave of users can take most of a short timeout.</summary>
+    public bool ShowsTarget => Demand <= 0.25 && !(Timeout < 1 && Pacing != Pacing.Rate && InRequest > 0);
 
     public static CpuCase Draw(Random random)
     {
@@ -87,14 +102,27 @@ internal sealed record CpuCase(Pacing Pacing, double Demand)
 internal sealed class CpuRun : ILoadTest
 {
     private readonly OracleRun _run;
+    private TimeProvider? _time;
+    private bool _hasStalled;
 
     public CpuRun(CpuCase drawn)
     {
         Case = drawn;
-        LoadStage load = drawn.Pacing == Pacing.Rate
-            ? Load.Rate(drawn.AskedRate).For(seconds: drawn.Seconds)
-            : Load.Users(2 * drawn.AskedRate).For(seconds: drawn.Seconds);
-        TargetKind target = new() { Latency = drawn.Latency, Failing = "*", Status = 429, FailsTo = drawn.Rejecting * drawn.Seconds };
+        LoadStage load = drawn.Pacing switch
+        {
+            Pacing.Rate => Load.Rate(drawn.AskedRate).For(seconds: drawn.Seconds),
+            Pacing.Iterations => new IterationsStage(300, 2 * drawn.AskedRate, TimeSpan.FromSeconds(drawn.Seconds)),
+            _ => Load.Users(2 * drawn.AskedRate).For(seconds: drawn.Seconds),
+        };
+        TargetKind target = new()
+        {
+            Latency = drawn.Latency,
+            Failing = "*",
+            Status = 429,
+            FailsTo = drawn.Rejecting * drawn.Seconds,
+            FrozenFrom = drawn.FreezesAt,
+            FrozenTo = drawn.FreezesAt + 4,
+        };
         Case whole = new([new("work", [load], []) { Pace = drawn.Pacing == Pacing.Pace ? 2 : 0 }], target)
         {
             Drones = drawn.Drones,
@@ -103,7 +131,7 @@ internal sealed class CpuRun : ILoadTest
             Timeout = drawn.Timeout,
             Limits = [.. drawn.Limits],
         };
-        _run = new(whole) { Tests = (_, _) => this, RequestCost = drawn.InRequest * CpuCase.Cost, Blocks = drawn.Blocks };
+        _run = new(whole) { Tests = (_, time) => With(time), RequestCost = drawn.InRequest * CpuCase.Cost, Blocks = drawn.Blocks };
         Report = _run.Run();
     }
 
@@ -121,9 +149,21 @@ internal sealed class CpuRun : ILoadTest
 
     public async ValueTask RunAsync(VirtualUser user, CancellationToken ct)
     {
+        if (Case.Stall > 0 && !_hasStalled && _run.Target.Log is [.., { Arrived: >= 5 }])
+        {
+            _hasStalled = true;
+            _ = _run.Cpus[0].ComputeAsync(Case.Stall);
+        }
+
+        var began = _time!.GetTimestamp();
         using var client = new HttpMessageInvoker(user.HttpHandler, disposeHandler: false);
         using var response = await user.StepAsync("call", token => client.SendAsync(new(HttpMethod.Get, "/item"), token));
         await _run.Cpus[user.Context.Drone.Index].ComputeAsync((1 - Case.InRequest) * CpuCase.Cost);
+        if (_time.GetElapsedTime(began).TotalSeconds > Case.Deadline)
+        {
+            throw new TimeoutException();
+        }
+
         await (Case.Pacing switch
         {
             Pacing.Think => user.ThinkAsync(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3)),
@@ -133,5 +173,11 @@ internal sealed class CpuRun : ILoadTest
         });
 
         async Task ThinkAsync() => await user.ThinkAsync(TimeSpan.FromSeconds(2));
+    }
+
+    private CpuRun With(TimeProvider time)
+    {
+        _time = time;
+        return this;
     }
 }

@@ -155,7 +155,7 @@ internal abstract partial class UserLoop
         Pace = Load.Scenario.Pace;
     }
 
-    private void RecordCongestion(long now, long thinkTime, bool hasFinished)
+    private void RecordCongestion(long now, long thinkTime, bool hasFinished, string? kind = null)
     {
         var length = Math.Max(1.0, now - _began);
         var active = Load.Run.Clock.Nanoseconds(Math.Max(0, now - _began - thinkTime));
@@ -165,7 +165,7 @@ internal abstract partial class UserLoop
         Load.Recorder.Active((long)(inside * active), (long)(inside * congested), (long)(inside * paced));
         if (hasFinished && congested > 0)
         {
-            Load.Recorder.Congested(Part, congested);
+            Load.Recorder.Congested(Part, congested, active, kind);
         }
     }
 
@@ -174,16 +174,16 @@ internal abstract partial class UserLoop
         var (recorder, thinkTime) = (Load.Recorder, Activity.ThinkTime(now));
         Activity.End(now, IsGivenUp(failure));
         EndForQueues(failure, now);
-        var isInterrupted = failure is not null && IsCut;
-        RecordCongestion(now, thinkTime, hasFinished: !isInterrupted);
-        if (isInterrupted)
+        if (failure is not null && IsCut)
         {
+            RecordCongestion(now, thinkTime, hasFinished: false);
             recorder.InterruptedInPlace(Part, Activity.WasCutThinking);
             EndInterrupted(now, thinkTime);
             return;
         }
 
         var kind = _extras?.FailKind ?? (failure is null ? null : ErrorKind.From(failure));
+        RecordCongestion(now, thinkTime, hasFinished: true, kind);
         using var secrets = kind is null ? default : HideSecrets();
         var description = failure is null ? default : Load.DescribeError(kind!, failure);
         if (failure is not null && _extras?.RecordedValues is { } recorded)

@@ -15,6 +15,9 @@ internal sealed class Congestion(Histogram probes)
     // Below this share, a slow target's times only overlap with the drones' busy moments.
     private const double MostOfTheTime = 0.5;
 
+    // From this share of the work on, the timeouts are no accident of one stall.
+    private const double ManyTimeouts = 0.1;
+
     // A new connection waits once for TCP, and up to twice for TLS. A long body waits whenever a socket's buffer is full.
     private const int WaitsOfConnection = 3, BytesOfWait = 64 * 1024;
 
@@ -35,23 +38,19 @@ internal sealed class Congestion(Histogram probes)
     }
 
     /// <summary>Returns the largest share of their time that users can have lost in the drones.</summary>
-    public static double BoundLostShare(ScenarioMeasurement work) =>
-        work.UserTime > TimeSpan.Zero ? Math.Min(1, (double)(work.QueuedTicks + work.CongestedTicks) / work.UserTime.Ticks) : 0;
-
-    /// <summary>Returns whether congestion can explain most of the time of the iterations that timed out.</summary>
-    /// <remarks>They count as the slowest iterations, and the one in their middle decides.</remarks>
-    public bool ExplainsTimeouts(ScenarioMeasurement work)
+    public static double BoundLostShare(ScenarioMeasurement work)
     {
-        var timeouts = Math.Max(WorkRates.CountTimeouts(work.Errors), work.Requests.Sum(http => WorkRates.CountTimeouts(http.Errors)));
-        if (timeouts == 0 || work.Finished == 0)
-        {
-            return false;
-        }
-
-        var percentile = 100 - (50 * Math.Min(1, (double)timeouts / work.Finished));
-        Statistic middle = new(StatisticKind.Percentile) { Percentile = percentile, OfActive = true };
-        return EstimateDelay(work, (Counted.Iterations, ""), middle) > MostOfTheTime * work.Active(ok: null).ValueAt(percentile);
+        // A fixed number of iterations has no planned user time.
+        var all = work.UserTime > TimeSpan.Zero ? work.UserTime.Ticks : (double)work.ServiceOk.Plus(work.ServiceFailed).Sum / 100;
+        return Math.Min(1, (work.QueuedTicks + work.CongestedTicks) / Math.Max(1, all));
     }
+
+    /// <summary>Returns whether congestion caused so many timeouts that it can explain all that stayed unanswered.</summary>
+    public bool ExplainsTimeouts(ScenarioMeasurement work) => CountTimeouts(work).Any(count => count.Own > ManyTimeouts * count.Started);
+
+    /// <summary>Returns the share of the timeouts whose time congestion can mostly explain, or null without a timeout.</summary>
+    public double? FindShareOfTimeouts(ScenarioMeasurement work) =>
+        CountTimeouts(work).Where(count => count.All > 0).Max(count => (double?)count.Own / count.All);
 
     /// <summary>Estimates the nanoseconds that congestion can have added to a threshold's time.</summary>
     /// <param name="work">The work of the threshold's scenario.</param>
@@ -61,6 +60,21 @@ internal sealed class Congestion(Histogram probes)
         time.Of is not null || subject.Kind == Counted.Metric
             ? 0
             : Math.Min(ReadClock(work, subject, time), CountMostWaits(work) * probes.Max) + FindLateness(work, subject, time);
+
+    // A test can catch the timeout of a request. And a client can time out while a complete response waits for its turn.
+    private (long Own, long All, long Started)[] CountTimeouts(ScenarioMeasurement work)
+    {
+        var longest = (long)(CountMostWaits(work) * probes.Max / MostOfTheTime);
+        var requests = work.Requests.ToList();
+        return
+        [
+            (CountOwn(work.CongestedTimeouts), WorkRates.CountTimeouts(work.Errors), work.Started),
+            (requests.Sum(http => CountOwn(http.CongestedTimeouts)), requests.Sum(http => WorkRates.CountTimeouts(http.Errors)),
+                requests.Sum(http => http.Requests)),
+        ];
+
+        long CountOwn(DelayMeasurement? timeouts) => timeouts?.Times is { } times ? times.Count - times.CountAbove(longest) : 0;
+    }
 
     // Of an average iteration.
     private static double CountWaits(ScenarioMeasurement work)

@@ -31,12 +31,14 @@ internal sealed class Blame(RunOutcome run)
             _ when result is { Value: null } or { Unknown: true } => result,
             Excuse.MissingMessages => But(QueueRules.ExplainMissing(QueueThresholds.QueueOf(threshold.Planned, run.Judged)!).Why),
             Excuse.Uncounted => But("the counts are incomplete").Adding(CountThresholds.FindGap(threshold.Planned!, run.Judged)!),
-            Excuse.OwnDelay => But($"up to {Figures.Time(_excuses.OwnDelay(threshold))} of that was the drones' own delay"),
+            Excuse.OwnDelay when Math.Min(_excuses.OwnDelay(threshold), result.Value.Value) is var delay =>
+                But($"up to {Figures.Time(delay)} of that was the drones' own delay"),
             Excuse.Swamped => But("the responses may have waited inside the drones"),
             Excuse.NoToken => But("some requests had no valid token"),
             Excuse.LostRows => But("the other drones ran out of unique rows"),
             _ when threshold.Planned!.Statistic.Kind == StatisticKind.Dropped =>
                 But("the drones didn't keep up, which keeps virtual users busy for longer"),
+            _ when double.IsInfinity(_excuses.WithWholeLoad(threshold)) => But("the drones didn't deliver the whole load"),
             _ => But("the drones didn't deliver the whole load. Otherwise, it could have been "
                 + Figures.Beside(_excuses.WithWholeLoad(threshold), result.Limit, ThresholdJudge.GetUnit(threshold.Planned)).Value),
         };

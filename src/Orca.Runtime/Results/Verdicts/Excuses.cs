@@ -46,6 +46,9 @@ internal sealed class Excuses(RunOutcome run)
         // The drones were so far behind that responses may have waited inside them for good.
         new(Excuse.Swamped, one => WereSwamped(one) && CanBeUnanswered(one)) { OnlyAtEnd = true },
 
+        // Without the requests that timed out while a drone was congested, there aren't too many failures.
+        new(Excuse.Swamped, AreOwnTimeouts) { OnlyAtEnd = true },
+
         // Congestion took most of the iterations' time. That can cost load, and outlast a short grace period.
         new(Excuse.Swamped, one => IsLowForCongestion(one) || IsUnknownForCongestion(one)),
 
@@ -166,9 +169,9 @@ internal sealed class Excuses(RunOutcome run)
 
     private bool IsCongested(Violation one) => WorkOf(one).Delays.Congestion.Prevails(SetOf(one));
 
-    private bool IsLowForCongestion(Violation one) => IsLowAmount(one) && IsCongested(one)
-        && (ScenariosOf(one).Any(scenario => WorkOf(one).RatesOf(scenario).FellBehind == FellBehind.Yes)
-            || Holds(one, one.Result!.Value!.Value / (1 - Congestion.BoundLostShare(SetOf(one)))));
+    private bool IsLowForCongestion(Violation one) => IsLowAmount(one) && IsCongested(one) && ScenariosOf(one).Any(scenario =>
+        WorkOf(one).RatesOf(scenario).FellBehind == FellBehind.Yes
+        || (!run.Planned[scenario].IsOpenOnly && Holds(one, one.Result!.Value!.Value / (1 - Congestion.BoundLostShare(SetOf(one))))));
 
     private bool IsUnknownForCongestion(Violation one) =>
         one.Result is { Unknown: true } && IsCongested(one) && FindLongestDelay(one) >= run.Plan.Grace && HoldsWithoutOwnDelay(one);
@@ -180,12 +183,20 @@ internal sealed class Excuses(RunOutcome run)
     private bool HoldsWithoutOwnDelay(Violation one) => one is { Planned.Operator: "<" or "<=", Result.Value: { } value }
         && StatisticText.IsTime(one.Planned.Statistic) && Holds(one, value - OwnDelay(one));
 
-    private bool WereSwamped(Violation one) => WorkOf(one).Delays.WereSwamped(SetOf(one)) || AreTimeoutsOfCongestedWarmUp(one);
+    private bool WereSwamped(Violation one) => WorkOf(one).Delays.WereSwamped(SetOf(one));
 
-    // An iteration that began in the warm-up has its times there, but its failure counts if it ends later.
-    private bool AreTimeoutsOfCongestedWarmUp(Violation one) =>
-        WorkRates.CountTimeouts(SetOf(one).ErrorsWithoutTime) > WorkRates.CountTimeouts(SetOf(one).Errors)
-        && ScenariosOf(one).Any(scenario => WorkOf(one).Delays.Congestion.ExplainsTimeouts(run.Totals.WarmUp[scenario]));
+    // An iteration that began in the warm-up has its requests there, but its failure counts if it ends later.
+    private double ShareOfOwnTimeouts(Violation one)
+    {
+        var congestion = WorkOf(one).Delays.Congestion;
+        return congestion.FindShareOfTimeouts(SetOf(one))
+            ?? ScenariosOf(one).Max(scenario => congestion.FindShareOfTimeouts(run.Totals.WarmUp[scenario]))
+            ?? 0;
+    }
+
+    // Drones don't say why the iterations of a stage failed, so there most failures must be their own.
+    private bool AreOwnTimeouts(Violation one) => HasFailures(one, HttpMeasurement.IsTimeout) && ShareOfOwnTimeouts(one) > 0
+        && !OtherFailuresBreak(one) && (one.Planned?.Stage is null || (CountFailures(one) is var (own, others) && own > others));
 
     /// <summary>Whether requests that timed out, never ended, or came late explain a violation.</summary>
     private bool CanBeUnanswered(Violation one) => one switch
@@ -195,7 +206,7 @@ internal sealed class Excuses(RunOutcome run)
             !run.Judged.ThinksTooLong(scenario, run.Judged.ArrivalsDue(one.Scenario), run.Planned[scenario].MaxUsers),
         { Result.Value: null } when SetOf(one) is { Finished: 0, Interrupted: > 0 } => true,
         { Result.Value: null, Planned.Statistic: { Ok: true } or { OfRequests: RequestFigure.FirstByte } } =>
-            SetOf(one).Interrupted > 0 || SetOf(one).Errors.Keys.Any(IsUnanswered),
+            ErrorsOf(one, StatisticKind.HttpErrors).Concat(ErrorsOf(one, StatisticKind.Errors)).Any(error => IsUnanswered(error.Key)),
         { Result.Unknown: true } => HoldsWithoutOwnDelay(one),
         _ => IsLowAmount(one) || IsUndoneWork(one) || (HasFailures(one, IsUnanswered) && !OtherFailuresBreak(one)),
     };
@@ -255,11 +266,16 @@ internal sealed class Excuses(RunOutcome run)
     /// <summary>Counts the generator's own failures, of all its troubles together, and the others.</summary>
     private (long Own, long Others) CountFailures(Violation one)
     {
-        var counts = FailuresOf(one).Where(error => error.Key != HttpMeasurement.Interrupted).ToLookup(
-            error => LimitKind.Contains(error.Key) || IsLostRow(error.Key)
-                || (IsUnanswered(error.Key) && (WereSwamped(one) || run.CutOff.Count > 0)),
-            error => error.Value.Count);
-        return (counts[true].Sum(), counts[false].Sum());
+        var failures = FailuresOf(one).Where(error => error.Key != HttpMeasurement.Interrupted).ToList();
+        var own = (long)Math.Round(failures.Sum(error => OwnShareOf(error.Key) * error.Value.Count));
+        return (own, failures.Sum(error => error.Value.Count) - own);
+
+        double OwnShareOf(string kind) => kind switch
+        {
+            _ when LimitKind.Contains(kind) || IsLostRow(kind) => 1,
+            _ when IsUnanswered(kind) => WereSwamped(one) || run.CutOff.Count > 0 ? 1 : ShareOfOwnTimeouts(one),
+            _ => 0,
+        };
     }
 
     private bool HasFailures(Violation one, Func<string, bool> isOfKind) => FailuresOf(one).Any(error => isOfKind(error.Key));
@@ -278,6 +294,10 @@ internal sealed class Excuses(RunOutcome run)
         { Planned.Operator: "<" or "<=" or "==", Result.Value: not null } => ThresholdEvaluator.FailuresOf(AsJudged(one), SetOf(one)),
         _ => [],
     };
+
+    /// <summary>Returns the failures of the scenario, step, or endpoint that a threshold on a time is about.</summary>
+    private IEnumerable<KeyValuePair<string, ErrorCount>> ErrorsOf(Violation one, StatisticKind kind) =>
+        ThresholdEvaluator.FailuresOf(AsJudged(one) with { Statistic = new(kind) }, SetOf(one));
 
     // A threshold that ended the run may hold over the whole run, with or without these drones.
     private bool CanBeOf(List<DroneWork> drones, Violation one) => drones.Exists(drone => drone.IsIn(one.Planned?.Location))
