@@ -34,6 +34,9 @@ internal sealed class DrivenDispatcher : Dispatcher
 
     public override long Backlog => 0;
 
+    /// <summary>Gets whether no thread runs the engine at the moment.</summary>
+    public bool IsIdle => !Volatile.Read(ref _isRunning);
+
     public override Task RunAsideAsync(Func<Task> work) => HasOneThread ? work() : base.RunAsideAsync(work);
 
     public override Task CancelAsync(CancellationTokenSource source)

@@ -15,6 +15,8 @@ internal sealed class DrivenEngine : IAsyncDisposable
 {
     public const string Scenario = "browse";
 
+    private readonly DrivenDispatcher _dispatcher;
+
     public DrivenEngine(ILoadTest test, params LoadStage[] load)
         : this(test, new Setting(), load)
     {
@@ -27,10 +29,8 @@ internal sealed class DrivenEngine : IAsyncDisposable
         Plan = PlanOf(setting, load);
         Plan = setting.Rows?.AddTo(Plan) ?? Plan;
         Recorder = new Recorder(3, [Scenario]);
-        Options = OptionsOf(Plan, test, setting, Recorder, Clock) with
-        {
-            Dispatcher = new DrivenDispatcher(Clock) { HasOneThread = setting.HasOneThread },
-        };
+        _dispatcher = new(Clock) { HasOneThread = setting.HasOneThread };
+        Options = OptionsOf(Plan, test, setting, Recorder, Clock) with { Dispatcher = _dispatcher };
         if (setting.RunLasts is { } time)
         {
             Options = Options with { Plan = Plan with { Scenarios = Plan.Scenarios.Add(Plan.Scenarios[0] with { Name = "other", Load = [Load.Pause(time)] }) } };
@@ -102,6 +102,8 @@ internal sealed class DrivenEngine : IAsyncDisposable
         var step = TimeSpan.FromMilliseconds(stepMs);
         for (var left = TimeSpan.FromSeconds(seconds); left > TimeSpan.Zero; left -= step)
         {
+            // A canceled Task.Delay continues on the thread pool. If the engine runs there, the clock must not leave it behind.
+            Assert.True(_dispatcher.IsIdle || SpinWait.SpinUntil(() => _dispatcher.IsIdle, TimeSpan.FromMinutes(1)));
             Clock.Advance(left < step ? left : step);
         }
     });
