@@ -116,6 +116,52 @@ public sealed class CpuOracleTests
     }
 
     [Theory]
+    [InlineData(Pacing.Iterations, 0.1, null, "count", "> 300")]
+    [InlineData(Pacing.Iterations, 1, null, "count", "> 300")]
+    [InlineData(Pacing.Iterations, 1, null, "count", ">= 1000000")]
+    [InlineData(Pacing.Iterations, 0.1, null, "ok.count", ">= 300")]
+    [InlineData(Pacing.Iterations, 1, "call", "ok.count", ">= 300")]
+    [InlineData(Pacing.Rate, 1.1, null, "count", "> 550")]
+    [InlineData(Pacing.Rate, 1.1, "GET /item", "ok.count", ">= 550")]
+    public void Count_TooLowThoughAllPlannedWorkWasDone_FailsAlsoOnABusyDrone(
+        Pacing pacing, double demand, string? subject, string statistic, string condition)
+    {
+        Limit[] limits = [new("work", subject, statistic, condition)];
+        CpuCase busy = new(pacing, demand) { InRequest = 1, WarmUp = 0, Seconds = 10, Rejecting = 0.1, Limits = limits };
+
+        var report = new CpuRun(busy).Report;
+
+        Assert.Equal(pacing == Pacing.Rate ? 550 : 300, report.Totals.Finished);
+        Assert.Equal((Verdict.Failed, false), (report.Verdict, report.Thresholds[0].Undecided));
+    }
+
+    [Theory]
+    [InlineData(Pacing.Iterations, 4, 30, 30, "count", ">= 300")]
+    [InlineData(Pacing.Iterations, 10, 30, 1, "ok.count", ">= 300")]
+    [InlineData(Pacing.Rate, 10, 0.2, 30, "count", ">= 550")]
+    [InlineData(Pacing.FlatOut, 10, 30, 30, "count", ">= 700")]
+    public void Count_TooLowAsTheDroneLeftWorkUndone_IsUndecided(
+        Pacing pacing, int seconds, double grace, double timeout, string statistic, string condition)
+    {
+        Limit[] limits = [new("work", null, statistic, condition)];
+        CpuCase busy = new(pacing, Demand: 1.1) { InRequest = 1, WarmUp = 0, Seconds = seconds, Grace = grace, Timeout = timeout };
+
+        var report = new CpuRun(busy with { Limits = limits }).Report;
+
+        Assert.Equal((Verdict.Invalid, true), (report.Verdict, report.Thresholds[0].Undecided));
+    }
+
+    [Fact]
+    public void Count_OfAStepThatIterationsMayRepeatForATime_IsUndecidedOnABusyDrone()
+    {
+        Limit[] limits = [new("work", "call", "count", ">= 301")];
+
+        var report = new CpuRun(new(Pacing.Iterations, Demand: 0.1) { InRequest = 1, WarmUp = 0, Limits = limits }).Report;
+
+        Assert.Equal((300, Verdict.Invalid), (report.Totals.Finished, report.Verdict));
+    }
+
+    [Theory]
     [InlineData(0.3, "errors", "< 1%")]
     [InlineData(0.3, "http.errors", "< 1%")]
     [InlineData(0.3, "http.p95", "< 1s")]

@@ -41,7 +41,7 @@ internal sealed class Congestion(Histogram probes)
     public static double BoundLostShare(ScenarioMeasurement work)
     {
         // A fixed number of iterations has no planned user time.
-        var all = work.UserTime > TimeSpan.Zero ? work.UserTime.Ticks : (double)work.ServiceOk.Plus(work.ServiceFailed).Sum / 100;
+        var all = work.UserTime > TimeSpan.Zero ? work.UserTime.Ticks : (double)(work.ServiceOk.Sum + work.ServiceFailed.Sum) / 100;
         return Math.Min(1, (work.QueuedTicks + work.CongestedTicks) / Math.Max(1, all));
     }
 

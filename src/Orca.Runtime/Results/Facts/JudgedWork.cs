@@ -205,6 +205,10 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         };
     }
 
+    /// <summary>Returns whether the plan fixes the number of a scenario's iterations, and all of them finished.</summary>
+    public bool FinishedFixedWork(int scenario) => !planned[scenario].HasUsers && GetLoad(scenario) is { Interrupted: 0 } load
+        && load.ArrivalsStarted >= load.ArrivalsPlanned && load.IterationsFinished >= planned[scenario].Iterations;
+
     /// <summary>Gets the user time that was lost by waiting for the drones. Users without think time or pace ask for no rate.</summary>
     public TimeSpan GetDelayedTime(int scenario)
     {

@@ -38,9 +38,10 @@ internal sealed class Blame(RunOutcome run)
             Excuse.LostRows => But("the other drones ran out of unique rows"),
             _ when threshold.Planned!.Statistic.Kind == StatisticKind.Dropped =>
                 But("the drones didn't keep up, which keeps virtual users busy for longer"),
-            _ when double.IsInfinity(_excuses.WithWholeLoad(threshold)) => But("the drones didn't deliver the whole load"),
-            _ => But("the drones didn't deliver the whole load. Otherwise, it could have been "
-                + Figures.Beside(_excuses.WithWholeLoad(threshold), result.Limit, ThresholdJudge.GetUnit(threshold.Planned)).Value),
+            _ when _excuses.WithWholeLoad(threshold) is < double.PositiveInfinity and var whole =>
+                But("the drones didn't deliver the whole load. Otherwise, it could have been "
+                    + Figures.Beside(whole, result.Limit, ThresholdJudge.GetUnit(threshold.Planned)).Value),
+            _ => But("the drones didn't deliver the whole load"),
         };
 
         ThresholdResult But(string why) => result.Saying($"{ThresholdJudge.Was(result)}, but {why}.");

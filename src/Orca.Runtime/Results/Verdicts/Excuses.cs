@@ -11,7 +11,7 @@ namespace Orca.Results.Verdicts;
 /// A violation is excused if any row of the table applies to it, and the first such row is the one that the report names. So more
 /// troubles only add excuses. Nothing else excuses anything: not a drone that is slow or far, nor one that gets errors from a replica.
 /// </remarks>
-internal sealed class Excuses(RunOutcome run)
+internal sealed partial class Excuses(RunOutcome run)
 {
     private Row[] Table => field ??=
     [
@@ -167,49 +167,12 @@ internal sealed class Excuses(RunOutcome run)
     private TimeSpan FindLongestDelay(Violation one) =>
         TimeSpan.FromMilliseconds(WorkOf(one).Delays.EstimateDelay(new(StatisticKind.Max), isResponse: true, SetOf(one)));
 
-    private bool IsCongested(Violation one) => WorkOf(one).Delays.Congestion.Prevails(SetOf(one));
-
-    private bool IsLowForCongestion(Violation one) => IsLowAmount(one) && IsCongested(one) && ScenariosOf(one).Any(scenario =>
-        WorkOf(one).RatesOf(scenario).FellBehind == FellBehind.Yes
-        || (!run.Planned[scenario].IsOpenOnly && Holds(one, one.Result!.Value!.Value / (1 - Congestion.BoundLostShare(SetOf(one))))));
-
-    private bool IsUnknownForCongestion(Violation one) =>
-        one.Result is { Unknown: true } && IsCongested(one) && FindLongestDelay(one) >= run.Plan.Grace && HoldsWithoutOwnDelay(one);
-
     private bool WereLate(int scenario) => run.Totals.Measured[scenario] is var work && (!run.Judged.Delays.KeptUp(work)
         || run.Judged.DroppedAfterStalls(scenario)
         || work.Missed > run.Plan.Limits.NotStarted * run.Judged.ArrivalsDue(run.Plan.Scenarios[scenario].Name));
 
     private bool HoldsWithoutOwnDelay(Violation one) => one is { Planned.Operator: "<" or "<=", Result.Value: { } value }
         && StatisticText.IsTime(one.Planned.Statistic) && Holds(one, value - OwnDelay(one));
-
-    private bool WereSwamped(Violation one) => WorkOf(one).Delays.WereSwamped(SetOf(one));
-
-    // An iteration that began in the warm-up has its requests there, but its failure counts if it ends later.
-    private double ShareOfOwnTimeouts(Violation one)
-    {
-        var congestion = WorkOf(one).Delays.Congestion;
-        return congestion.FindShareOfTimeouts(SetOf(one))
-            ?? ScenariosOf(one).Max(scenario => congestion.FindShareOfTimeouts(run.Totals.WarmUp[scenario]))
-            ?? 0;
-    }
-
-    // Drones don't say why the iterations of a stage failed, so there most failures must be their own.
-    private bool AreOwnTimeouts(Violation one) => HasFailures(one, HttpMeasurement.IsTimeout) && ShareOfOwnTimeouts(one) > 0
-        && !OtherFailuresBreak(one) && (one.Planned?.Stage is null || (CountFailures(one) is var (own, others) && own > others));
-
-    /// <summary>Whether requests that timed out, never ended, or came late explain a violation.</summary>
-    private bool CanBeUnanswered(Violation one) => one switch
-    {
-        { Rule: Rule.StuckUsers } or { Planned.Statistic.Kind: StatisticKind.Stuck } => true,
-        { Rule: Rule.ArrivalsDropped } when run.IndexOf(one.Scenario) is var scenario =>
-            !run.Judged.ThinksTooLong(scenario, run.Judged.ArrivalsDue(one.Scenario), run.Planned[scenario].MaxUsers),
-        { Result.Value: null } when SetOf(one) is { Finished: 0, Interrupted: > 0 } => true,
-        { Result.Value: null, Planned.Statistic: { Ok: true } or { OfRequests: RequestFigure.FirstByte } } =>
-            ErrorsOf(one, StatisticKind.HttpErrors).Concat(ErrorsOf(one, StatisticKind.Errors)).Any(error => IsUnanswered(error.Key)),
-        { Result.Unknown: true } => HoldsWithoutOwnDelay(one),
-        _ => IsLowAmount(one) || IsUndoneWork(one) || (HasFailures(one, IsUnanswered) && !OtherFailuresBreak(one)),
-    };
 
     /// <summary>Whether requests without a valid token explain a violation. A refusal is quick, so it breaks no limit on a time.</summary>
     private bool CanBeUnauthorized(Violation one) => one.Rule switch
