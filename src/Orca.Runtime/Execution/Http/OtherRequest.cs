@@ -95,9 +95,11 @@ internal sealed class OtherRequest
 
     private RequestFailure ExplainAbsence(long time) => Error is { } error
         ? Failure(ErrorKind.From(error), ErrorKind.GetMessage(error)) with { Cause = ErrorKind.FindCause(error) }
-        : Failure(
-            IsInterrupted ? HttpMeasurement.Interrupted : nameof(TimeoutException),
-            string.Create(CultureInfo.InvariantCulture, $"no response within {time / 1e9:0.#} s"));
+        : Failure(IsInterrupted ? HttpMeasurement.Interrupted : nameof(TimeoutException), $"no response within {Round(time)}");
+
+    private static string Round(long nanoseconds) => nanoseconds < 950_000_000
+        ? $"{nanoseconds / 1_000_000} ms"
+        : string.Create(CultureInfo.InvariantCulture, $"{nanoseconds / 1e9:0.#} s");
 
     private RequestFailure Failure(string kind, string? message) => new(kind, Name, () => message);
 

@@ -109,6 +109,7 @@ public sealed class OtherClientTests : IAsyncLifetime
         });
 
         Assert.Equal((kind, 1), (measured.Errors.Keys.SingleOrDefault(), measured.OtherClients["GET /poll"].Http.Failed));
+        Assert.Matches(@"within (\d+ ms|[1-9][\d.]* s)", measured.OtherClients["GET /poll"].Http.Errors["TimeoutException"].Sample);
     }
 
     [Fact]
