@@ -45,6 +45,7 @@ internal sealed class DroneHealthProbe
         _suspension = new(clock, () => Environment.CpuUsage.TotalTime);
         _delays = new(precision);
         _probe = new(_delays, Period, clock, queue) { Congestion = congestion };
+        congestion?.IsSaturated = false;
         (_processor, _gcPause, _machine) = (Environment.CpuUsage.TotalTime, GC.GetTotalPauseDuration(), ReadMachine());
         _due = _started = clock.GetTimestamp();
         _lastUsage = (_started, _processor);

@@ -268,6 +268,11 @@ internal sealed class OracleRun
         });
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(rank, Case.Drones));
         using var limit = new CancellationTokenSource(SetUpTime / 2, _time);
+        if (RequestCost is not null && Case.Scripts.Any(script => script.LogsIn))
+        {
+            engine.MeasureHealth();
+        }
+
         var setUp = engine.SetUpAsync(share, limit.Token);
         while (!setUp.IsCompleted && _time.FireNext(start))
         {

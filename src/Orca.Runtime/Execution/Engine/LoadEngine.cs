@@ -128,7 +128,7 @@ internal sealed class LoadEngine : IAsyncDisposable
         _dispatcher.WakeNow();
     }
 
-    /// <summary>Begins to measure the process, and how long the users wait for a thread. Call it just before <see cref="Start"/>.</summary>
+    /// <summary>Begins anew to measure the process, and how long the users wait for a thread.</summary>
     public DroneHealthProbe MeasureHealth() => _health =
         new(_options.Plan.Precision, _options.Clock, _dispatcher.RunAfterBacklog, _dispatcher.CountOccupiedThreads, _run.Congestion)
         {

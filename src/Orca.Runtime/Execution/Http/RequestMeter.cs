@@ -449,7 +449,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private void RecordEnd(in RequestMeasurement measured)
     {
         // A stream that the run cuts off has had its response, but it isn't progress.
-        var isGivenUp = measured.Failure?.Kind is { } kind && (kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
+        var isGivenUp = measured.Failure?.Kind is { } kind && HttpMeasurement.IsUnanswered(kind);
         if (IsLate && !isGivenUp)
         {
             user.LateRequestEnded(measured.Endpoint, _owner.Part, _iterationPart, _clock.Now - _thoughtBefore);

@@ -30,6 +30,9 @@ internal sealed class Congestion(Histogram probes)
     public bool Prevails(ScenarioMeasurement work) =>
         Math.Min(work.CongestedTicks, work.Actives * CountMostWaits(work) * probes.ValueAt(95) / 100) > MostOfTheTime * work.ActiveTicks;
 
+    /// <summary>Returns whether congestion delayed a user's start for longer than it can have delayed an iteration.</summary>
+    public bool WasWorstInStarts(ScenarioMeasurement work) => FindLongestInStart(work) > CountMostWaits(work) * probes.Max;
+
     /// <summary>Estimates for how long users only waited for the drones: for a thread, and inside their iterations.</summary>
     public TimeSpan FindLostTime(ScenarioMeasurement work)
     {
@@ -46,11 +49,17 @@ internal sealed class Congestion(Histogram probes)
     }
 
     /// <summary>Returns whether congestion caused so many timeouts that it can explain all that stayed unanswered.</summary>
-    public bool ExplainsTimeouts(ScenarioMeasurement work) => CountTimeouts(work).Any(count => count.Own > ManyTimeouts * count.Started);
+    public bool ExplainsTimeouts(ScenarioMeasurement work) => CountByKind(work) is var (iterations, requests)
+        && (iterations > ManyTimeouts * work.Started || requests > ManyTimeouts * work.Requests.Sum(http => http.Requests));
 
-    /// <summary>Returns the share of the timeouts whose time congestion can mostly explain, or null without a timeout.</summary>
-    public double? FindShareOfTimeouts(ScenarioMeasurement work) =>
-        CountTimeouts(work).Where(count => count.All > 0).Max(count => (double?)count.Own / count.All);
+    /// <summary>Counts the timeouts whose time congestion can mostly explain.</summary>
+    /// <param name="work">The work of a scenario.</param>
+    /// <param name="ofIteration">How many timeouts to count for an iteration that timed out.</param>
+    public double CountTimeouts(ScenarioMeasurement work, double ofIteration = 1)
+    {
+        var (iterations, requests) = CountByKind(work);
+        return Math.Max(iterations * ofIteration, requests);
+    }
 
     /// <summary>Estimates the nanoseconds that congestion can have added to a threshold's time.</summary>
     /// <param name="work">The work of the threshold's scenario.</param>
@@ -59,22 +68,22 @@ internal sealed class Congestion(Histogram probes)
     public double EstimateDelay(ScenarioMeasurement work, (Counted Kind, string Name) subject, Statistic time) =>
         time.Of is not null || subject.Kind == Counted.Metric
             ? 0
-            : Math.Min(ReadClock(work, subject, time), CountMostWaits(work) * probes.Max) + FindLateness(work, subject, time);
+            : Math.Min(ReadClock(work, subject, time), BoundDelay(work)) + FindLateness(work, subject, time);
 
     // A test can catch the timeout of a request. And a client can time out while a complete response waits for its turn.
-    private (long Own, long All, long Started)[] CountTimeouts(ScenarioMeasurement work)
+    private (long Iterations, long Requests) CountByKind(ScenarioMeasurement work)
     {
-        var longest = (long)(CountMostWaits(work) * probes.Max / MostOfTheTime);
-        var requests = work.Requests.ToList();
-        return
-        [
-            (CountOwn(work.CongestedTimeouts), WorkRates.CountTimeouts(work.Errors), work.Started),
-            (requests.Sum(http => CountOwn(http.CongestedTimeouts)), requests.Sum(http => WorkRates.CountTimeouts(http.Errors)),
-                requests.Sum(http => http.Requests)),
-        ];
+        var longest = (long)(BoundDelay(work) / MostOfTheTime);
+        return (CountOwn(work.CongestedTimeouts), work.Requests.Sum(http => CountOwn(http.CongestedTimeouts)));
 
         long CountOwn(DelayMeasurement? timeouts) => timeouts?.Times is { } times ? times.Count - times.CountAbove(longest) : 0;
     }
+
+    // Drones don't send the probes from before the measured time, when most users start.
+    private double BoundDelay(ScenarioMeasurement work) => Math.Max(CountMostWaits(work) * probes.Max, FindLongestInStart(work));
+
+    private static long FindLongestInStart(ScenarioMeasurement work) =>
+        work.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Congested?.Times.Max ?? 0;
 
     // Of an average iteration.
     private static double CountWaits(ScenarioMeasurement work)

@@ -128,16 +128,17 @@ internal sealed class DroneComparison(RunOutcome run)
     {
         foreach (var (name, endpoint) in all.Endpoints.OrderBy(one => one.Key, StringComparer.Ordinal))
         {
-            foreach (var kind in endpoint.Http.Errors.Keys.Where(kind => !IsWait(kind) && !LimitKind.Contains(kind)))
+            foreach (var kind in endpoint.Http.Errors.Keys.Where(kind => !HttpMeasurement.IsUnanswered(kind) && !LimitKind.Contains(kind)))
             {
                 yield return new(scenario, $" of {name}", work => CountKind(work, name, kind));
             }
 
             // The end of the load interrupts more requests of a far drone, but they aren't stuck.
-            if (endpoint.Http.Errors.Keys.Any(IsWait))
+            if (endpoint.Http.Errors.Keys.Any(HttpMeasurement.IsUnanswered))
             {
                 yield return new(scenario, $" to {name}",
-                    work => CountRequests(work, name, Stuck(work) > 0 ? IsWait : HttpMeasurement.IsTimeout), IsWaiting: true);
+                    work => CountRequests(work, name, Stuck(work) > 0 ? HttpMeasurement.IsUnanswered : HttpMeasurement.IsTimeout),
+                    IsWaiting: true);
             }
         }
 
@@ -179,10 +180,8 @@ internal sealed class DroneComparison(RunOutcome run)
         }
 
         bool IsOfTest(string kind) => kind != DroneDelays.NoRowLeft && !LimitKind.Contains(kind)
-            && (all.Endpoints.Count == 0 || !(HttpMeasurement.IsOfRequest(kind) || IsWait(kind)));
+            && (all.Endpoints.Count == 0 || !(HttpMeasurement.IsOfRequest(kind) || HttpMeasurement.IsUnanswered(kind)));
     }
-
-    private static bool IsWait(string kind) => kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind);
 
     private static long Stuck(ScenarioMeasurement work) => work.Stuck.Values.Sum(step => step.Since.Count);
 

@@ -12,6 +12,9 @@ internal sealed class DroneDelays
 {
     public const string NoRowLeft = nameof(DataFeedExhaustedException);
 
+    public static readonly Advice RampUsers =
+        new("ramp-users", "Users that start at once wait for each other. Ramp them up, or run more drones.");
+
     /// <summary>The minimum number of samples for a reliable p99: ten of them are above it.</summary>
     private const int FewestSamples = 1000;
 
@@ -187,7 +190,7 @@ internal sealed class DroneDelays
         }
 
         return work.UserTime > TimeSpan.Zero && Congestion.Prevails(work)
-            ? new("ramp-users", "Users that start at once wait for each other. Ramp them up, or run more drones.")
+            ? RampUsers
             : new("run-again", "Something delayed them for moments, such as another program or a virtual machine's host. "
                 + "Run again, or on a quieter machine.");
     }

@@ -205,9 +205,15 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         };
     }
 
-    /// <summary>Returns whether the plan fixes the number of a scenario's iterations, and all of them finished.</summary>
-    public bool FinishedFixedWork(int scenario) => !planned[scenario].HasUsers && GetLoad(scenario) is { Interrupted: 0 } load
-        && load.ArrivalsStarted >= load.ArrivalsPlanned && load.IterationsFinished >= planned[scenario].Iterations;
+    /// <summary>Counts the iterations that faster drones could have added to a scenario. For a number of users, any.</summary>
+    public double CountUndone(int scenario)
+    {
+        var load = GetLoad(scenario);
+        var unfinished = planned[scenario].Iterations - load.IterationsFinished ?? 0;
+        return planned[scenario].HasUsers
+            ? double.PositiveInfinity
+            : Math.Max(0, load.ArrivalsPlanned - load.ArrivalsStarted) + Math.Max(unfinished, load.Interrupted);
+    }
 
     /// <summary>Gets the user time that was lost by waiting for the drones. Users without think time or pace ask for no rate.</summary>
     public TimeSpan GetDelayedTime(int scenario)

@@ -67,7 +67,7 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
         Counted.Iterations => work.Finished - CountTimeouts(work.Errors),
         Counted.Step when work.Steps.GetValueOrDefault(name) is { } step => step.Ok + step.Failed - CountTimeouts(step.Errors),
         Counted.Endpoint when work.Endpoints.GetValueOrDefault(name)?.Http is { } http =>
-            http.Requests - http.CountErrors(error => error == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(error)),
+            http.Requests - http.CountErrors(HttpMeasurement.IsUnanswered),
         Counted.Metric when work.Metrics.GetValueOrDefault(name) is { } metric => metric.Values?.Count ?? metric.Count,
         _ => 0,
     };

@@ -35,6 +35,7 @@ internal sealed class Blame(RunOutcome run)
                 But($"up to {Figures.Time(delay)} of that was the drones' own delay"),
             Excuse.Swamped => But("the responses may have waited inside the drones"),
             Excuse.NoToken => But("some requests had no valid token"),
+            Excuse.EndedEarly => But("an undecided threshold ended the run"),
             Excuse.LostRows => But("the other drones ran out of unique rows"),
             _ when threshold.Planned!.Statistic.Kind == StatisticKind.Dropped =>
                 But("the drones didn't keep up, which keeps virtual users busy for longer"),
@@ -69,10 +70,13 @@ internal sealed class Blame(RunOutcome run)
             Excuse.MissingMessages when QueueThresholds.QueueOf(finding.Violation.Planned, run.Judged) is { } queue =>
                 finding with { Advice = QueueRules.ExplainMissing(queue).Advice },
             Excuse.NoToken => finding with { Advice = null },
+            Excuse.EndedEarly => Assign(finding with { Violation = _excuses.ExcusedEnd }) with { Violation = finding.Violation },
             Excuse.CutThinking => finding with { Advice = ThresholdAdvice.RaiseGrace },
             Excuse.NoLeader => Because(finding, new NoLeader()),
             Excuse.RedisAway => Because(finding, new RedisAway(run)),
             Excuse.LostDrone or Excuse.LostRows => Because(finding, LostDrones.Of(run)),
+            Excuse.OwnDelay or Excuse.Swamped when _excuses.IsOfCongestedStarts(finding.Violation) =>
+                Because(finding, LateDrones.InStarts),
             Excuse.LateDrones or Excuse.OwnDelay or Excuse.Swamped => Because(finding, LateDrones.Of(run)),
             Excuse.Unreachable or Excuse.CutOff when DroneRules.FindTrouble(run, excuse) is var trouble =>
                 finding with { Drones = DronesOf(finding.Violation), Cause = trouble.Cause, Advice = trouble.Advice },

@@ -64,6 +64,8 @@ internal sealed record LateDrones(string Why, Advice Advice) : SwarmFault("drone
     /// <summary>Gets whether an earlier finding of the report says why.</summary>
     public bool IsTold { get; init; }
 
+    public static LateDrones InStarts { get; } = new("The drones were congested while their users started.", DroneDelays.RampUsers);
+
     public static LateDrones Of(RunOutcome run)
     {
         var (why, advice) = run.Judged.Delays.Diagnose(run.Judged.Swarm);

@@ -30,8 +30,7 @@ internal static class OtherClientThresholds
     }
 
     public static long CountUnanswered(HttpStatistics http) =>
-        http.Errors.Where(error => error.Kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(error.Kind))
-            .Sum(error => error.Count);
+        http.Errors.Where(error => HttpMeasurement.IsUnanswered(error.Kind)).Sum(error => error.Count);
 
     private static bool IsOwn(string name, ScenarioMeasurement set) => set.Steps.ContainsKey(name) || set.Endpoints.ContainsKey(name);
 }

@@ -58,7 +58,6 @@ internal static class RequestThresholds
         var ofAll = set.Endpoints.Keys.Sum(name => work.GetRate(threshold.Scenario, Counted.Endpoint, name));
         return ofAll * set.RequestsWithin(threshold.Step).Sum(CountFinished) / Math.Max(1, set.Requests.Sum(CountFinished));
 
-        static long CountFinished(HttpMeasurement http) =>
-            http.Requests - http.CountErrors(kind => kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind));
+        static long CountFinished(HttpMeasurement http) => http.Requests - http.CountErrors(HttpMeasurement.IsUnanswered);
     }
 }

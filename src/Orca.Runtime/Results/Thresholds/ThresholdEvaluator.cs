@@ -40,13 +40,7 @@ internal static class ThresholdEvaluator
             return CountThresholds.Read(threshold, work);
         }
 
-        // All users can have logged in by the end of the warm-up. A rate or count must still be that of the measured time.
-        if (threshold.Step is { } named && statistic.Kind is not (StatisticKind.Rate or StatisticKind.Count) && set.CountOf(named) == 0
-            && !set.OtherClients.ContainsKey(named) && !IsCutInIterations(set, named))
-        {
-            set = work.FindStartingIn(threshold.Scenario, named) ?? set;
-        }
-
+        set = FindWarmUp(threshold, work) ?? set;
         if (OtherClientThresholds.FindEndpoint(threshold, set) is { } others)
         {
             return statistic.Kind == StatisticKind.Rate ? ReadRateOfOthers(threshold, others, work) : ReadAny(threshold, others, work);
@@ -54,6 +48,15 @@ internal static class ThresholdEvaluator
 
         return ReadAny(threshold, set, work);
     }
+
+    /// <summary>Returns the work of the warm-up, if a threshold is about that. All users can have logged in by its end.</summary>
+    /// <remarks>A rate or count must still be that of the measured time.</remarks>
+    public static ScenarioMeasurement? FindWarmUp(Threshold threshold, JudgedWork work) =>
+        threshold is { Step: { } step, Statistic.Kind: not (StatisticKind.Rate or StatisticKind.Count) }
+        && work.FindScenario(threshold.Scenario) is { } set
+        && set.CountOf(step) == 0 && !set.OtherClients.ContainsKey(step) && !IsCutInIterations(set, step)
+            ? work.FindStartingIn(threshold.Scenario, step)
+            : null;
 
     private static ThresholdReading ReadAny(Threshold threshold, ScenarioMeasurement set, JudgedWork work) =>
         threshold.Statistic.OfRequests is null ? Read(threshold, set, work) : RequestThresholds.Read(threshold, set, work);

@@ -46,8 +46,9 @@ internal sealed partial class Excuses(RunOutcome run)
         // The drones were so far behind that responses may have waited inside them for good.
         new(Excuse.Swamped, one => WereSwamped(one) && CanBeUnanswered(one)) { OnlyAtEnd = true },
 
-        // Without the requests that timed out while a drone was congested, there aren't too many failures.
+        // Without the requests that timed out while a drone was congested, there aren't too many failures, and there is enough work.
         new(Excuse.Swamped, AreOwnTimeouts) { OnlyAtEnd = true },
+        new(Excuse.Swamped, IsLowForOwnTimeouts) { OnlyAtEnd = true },
 
         // Congestion took most of the iterations' time. That can cost load, and outlast a short grace period.
         new(Excuse.Swamped, one => IsLowForCongestion(one) || IsUnknownForCongestion(one)),
@@ -55,10 +56,18 @@ internal sealed partial class Excuses(RunOutcome run)
         // The identity provider gave no token in time.
         new(Excuse.NoToken, one => run.Judged.Swarm.Tokens?.Lapsed > 0 && CanBeUnauthorized(one)) { OnlyAtEnd = true },
 
+        // A threshold that is itself undecided ended the load.
+        new(Excuse.EndedEarly, IsLowForExcusedEnd) { OnlyAtEnd = true },
+
         // The plan left nothing to judge.
         new(Excuse.CutThinking, IsUnknownOnlyForCutThinking),
         new(Excuse.NoIterations, one => one.Rule == Rule.NothingMeasured && run.Totals.WarmUp.All(work => work.Finished == 0)),
     ];
+
+    /// <summary>Gets a threshold that ended the run, if all that did have an excuse.</summary>
+    public Violation? ExcusedEnd =>
+        run.Plan.Thresholds.Zip(run.Thresholds, Violation.Of).Where(one => one.Result!.EndedRun).Select(AddTo).ToList() is var ends
+        && ends.TrueForAll(one => one.Excuse is not null) ? ends.FirstOrDefault() : null;
 
     private Judgement WithoutUnreachable => field ??= Without(lost: []);
 
@@ -91,8 +100,9 @@ internal sealed partial class Excuses(RunOutcome run)
             _ => Estimate(time with { Kind = StatisticKind.Percentile, Percentile = 100 - (share * (100 - time.Percentile)) }),
         };
 
-        double Estimate(Statistic statistic) =>
-            work.Delays.EstimateDelay(statistic, isResponse, set, ThresholdEvaluator.SubjectOf(threshold, set));
+        double Estimate(Statistic statistic) => WarmUpOf(one) is { } warmUp
+            ? work.Delays.Congestion.EstimateDelay(warmUp, ThresholdEvaluator.SubjectOf(threshold, warmUp), statistic) / 1e6
+            : work.Delays.EstimateDelay(statistic, isResponse, set, ThresholdEvaluator.SubjectOf(threshold, set));
     }
 
     /// <summary>Returns what a rate or a count could have been if the drones had delivered the whole load.</summary>
@@ -154,6 +164,10 @@ internal sealed partial class Excuses(RunOutcome run)
 
     private static bool IsLowAmount(Violation one) => one.Planned is { InPercent: false, Operator: ">" or ">=" }
         && one.Result!.Value is not null && ThresholdJudge.IsAmount(one.Planned.Statistic);
+
+    private static bool IsLowCount(Violation one) => IsLowAmount(one) && !StatisticText.IsRate(one.Planned!.Statistic);
+
+    private bool IsLowForExcusedEnd(Violation one) => IsLowCount(one) && !one.Result!.EndedRun && ExcusedEnd is not null;
 
     private bool WereMostArrivalsMissed(Violation one) => one.Rule == Rule.ArrivalsMissing
         && run.Judged.GetLoad(run.IndexOf(one.Scenario)) is var load && load.Missed > Math.Max(0, load.ArrivalsUnaccounted);
@@ -230,14 +244,15 @@ internal sealed partial class Excuses(RunOutcome run)
     private (long Own, long Others) CountFailures(Violation one)
     {
         var failures = FailuresOf(one).Where(error => error.Key != HttpMeasurement.Interrupted).ToList();
+        var timeouts = failures.Where(error => HttpMeasurement.IsTimeout(error.Key)).Sum(error => error.Value.Count);
         var own = (long)Math.Round(failures.Sum(error => OwnShareOf(error.Key) * error.Value.Count));
         return (own, failures.Sum(error => error.Value.Count) - own);
 
         double OwnShareOf(string kind) => kind switch
         {
             _ when LimitKind.Contains(kind) || IsLostRow(kind) => 1,
-            _ when IsUnanswered(kind) => WereSwamped(one) || run.CutOff.Count > 0 ? 1 : ShareOfOwnTimeouts(one),
-            _ => 0,
+            _ when !HttpMeasurement.IsTimeout(kind) => 0,
+            _ => WereSwamped(one) || run.CutOff.Count > 0 ? 1 : Math.Min(1, CountOwnTimeouts(one) / timeouts),
         };
     }
 
@@ -246,15 +261,14 @@ internal sealed partial class Excuses(RunOutcome run)
     // The drones that take over from a lost one don't get its unique rows.
     private bool IsLostRow(string kind) => kind == DroneDelays.NoRowLeft && run.Judged.Delays.LostDrone;
 
-    private static bool IsUnanswered(string kind) => kind == HttpMeasurement.Interrupted || HttpMeasurement.IsTimeout(kind);
-
     /// <summary>Returns the failures that a violation is about, by their kind. Most violations have none.</summary>
     private IEnumerable<KeyValuePair<string, ErrorCount>> FailuresOf(Violation one) => one switch
     {
         { Rule: Rule.IterationsFailed } when run.Failed[run.IndexOf(one.Scenario)].Work is var work =>
             work.AllErrors.Any() ? work.AllErrors : work.Requests.SelectMany(http => http.Errors),
         { Rule: Rule.StartsFailed } => new StartWork(run, run.IndexOf(one.Scenario)).Errors,
-        { Planned.Operator: "<" or "<=" or "==", Result.Value: not null } => ThresholdEvaluator.FailuresOf(AsJudged(one), SetOf(one)),
+        { Planned.Operator: "<" or "<=" or "==", Result.Value: not null } =>
+            ThresholdEvaluator.FailuresOf(AsJudged(one), WarmUpOf(one) ?? SetOf(one)),
         _ => [],
     };
 
@@ -281,6 +295,9 @@ internal sealed partial class Excuses(RunOutcome run)
     private JudgedWork WorkOf(Violation one) => one.Planned is null ? run.Judged : run.Judged.For(one.Planned);
 
     private ScenarioMeasurement SetOf(Violation one) => WorkOf(one).FindScenario(one.Scenario)!;
+
+    private ScenarioMeasurement? WarmUpOf(Violation one) =>
+        one.Planned is null ? null : ThresholdEvaluator.FindWarmUp(one.Planned, WorkOf(one));
 
     private DeliveryMeasurement? ChannelOf(Violation one) =>
         one is { Planned.Statistic: { Of: not null, Name: { } name }, Result.Value: not null }
@@ -319,6 +336,7 @@ internal enum Excuse
     Unreachable,
     CutOff,
     NoToken,
+    EndedEarly,
     CutThinking,
     NoIterations,
 }

@@ -1,0 +1,247 @@
+using Orca.Plans;
+using Orca.Results;
+
+namespace Orca.Tests.Oracles;
+
+/// <summary>Checks that a drone's congestion excuses what it caused, and no more.</summary>
+public sealed class CongestionBoundsTests
+{
+    private static readonly TargetKind Healthy = new() { Latency = 0.003 };
+    private static readonly TargetKind Hanging = Healthy with { SlowPath = "/hang", OutlierEvery = 1, Outlier = 100 };
+    private static readonly TargetKind Rejecting = Healthy with { Failing = "/item", FailsEvery = 3, Status = 429 };
+    private static readonly Script Steady = new("work", [Load.Rate(10).For(seconds: 20)], []);
+    private static readonly Script Saturating = new("work", [Load.Rate(55).For(seconds: 10)], []);
+
+    [Theory]
+    [InlineData(null, "ok.count", ">= 200", Verdict.Invalid)]
+    [InlineData(null, "rate", ">= 10/s", Verdict.Invalid)]
+    [InlineData(null, "http.rate", ">= 10/s", Verdict.Invalid)]
+    [InlineData("call", "ok.count", ">= 200", Verdict.Invalid)]
+    [InlineData("GET /item", "ok.rate", ">= 10/s", Verdict.Invalid)]
+    [InlineData(null, "ok.count", ">= 202", Verdict.Failed)]
+    [InlineData(null, "rate", ">= 10.1/s", Verdict.Failed)]
+    public void OwnTimeout_LowersAnAmount_ExcusesOnlyItsOwnPart(string? subject, string statistic, string condition, Verdict verdict)
+    {
+        var report = RunWithStall(new([Steady], Healthy) { Limits = [new("work", subject, statistic, condition)] });
+
+        Assert.Equal((1, verdict), (report.Totals.Failed, report.Verdict));
+    }
+
+    [Theory]
+    [InlineData(0, Verdict.Invalid, "It was 61, but an undecided threshold ended the run.")]
+    [InlineData(3, Verdict.Failed, null)]
+    public void Count_LowAsAThresholdEndedTheRun_IsUndecidedOnlyIfThatIs(int failsEvery, Verdict verdict, string? reason)
+    {
+        Limit[] limits = [new("work", null, "count", ">= 150"), new("work", null, "errors", "< 1", Aborts: true)];
+        var target = failsEvery == 0 ? Healthy : Healthy with { Failing = "*", FailsEvery = failsEvery };
+
+        var report = RunWithStall(new([Steady], target) { Limits = [.. limits] });
+
+        Assert.Equal((verdict, reason), (report.Verdict, report.Thresholds[0].Undecided ? report.Thresholds[0].Reason : null));
+        Assert.All(report.Reasons, one => Assert.Equal(verdict == Verdict.Invalid ? InvalidCause.Generator : null, one.Cause));
+    }
+
+    [Fact]
+    public void FixedIterations_UnfinishedAsAnUndecidedThresholdEndedTheRun_AreInvalid()
+    {
+        Script fixedWork = new("work", [new IterationsStage(1000, 1, TimeSpan.FromSeconds(60))], []);
+
+        var report = RunWithStall(new([fixedWork], Healthy) { Limits = [new("work", null, "errors", "< 1", Aborts: true)] });
+
+        Assert.InRange(report.Totals.Finished, 1, 999);
+        Assert.Equal(Verdict.Invalid, report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(12, 20, 1, Verdict.Invalid)]
+    [InlineData(15, 15.25, 2, Verdict.Failed)]
+    public void OwnTimeout_BesideErrorsOfAnotherStage_ExcusesOneFailure(double failsFrom, double failsTo, int stage, Verdict verdict)
+    {
+        Script staged = new("work", [Load.Rate(10).For(seconds: 10), Load.Rate(11).For(seconds: 10)], []);
+        Case plan = new([staged], Healthy with { Failing = "*", FailsFrom = failsFrom, FailsTo = failsTo })
+        {
+            Limits = [new("work", null, "errors", $"< 1 during stage {stage}"), new("work", null, "errors", "< 90%")],
+        };
+
+        Assert.Equal(verdict, RunWithStall(plan, stall: 0.9).Verdict);
+    }
+
+    [Fact]
+    public void OwnTimeout_BesideCaughtTimeoutsOfAHangingEndpoint_Fails()
+    {
+        Case plan = new([Steady], Hanging) { Timeout = 0.3, Limits = [new("work", "GET /hang", "errors", "< 1%")] };
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, async (script, user) =>
+        {
+            await script.StallAndGetAsync(user, at: 5, stall: 0.45);
+            await Task.WhenAny(CpuScript.GetAsync(user, "/hang", "optional"));
+        });
+
+        Assert.Equal((Verdict.Failed, false), (report.Verdict, report.Thresholds[0].Undecided));
+    }
+
+    [Theory]
+    [InlineData(2.05)]
+    [InlineData(6)]
+    public void OwnTimeout_BesideCaughtTimeoutsOfAStep_Fails(double stallsAt)
+    {
+        Case plan = new([Steady], Healthy) { Timeout = 0.3, WarmUp = 4, Limits = [new("work", "db", "errors", "< 1%")] };
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, async (script, user) =>
+        {
+            await script.StallAndGetAsync(user, stallsAt, stall: 0.9);
+            await Task.WhenAny(user.StepAsync("db", async _ => await QueryAsync(script)).AsTask());
+        });
+
+        Assert.Equal((Verdict.Failed, false), (report.Verdict, report.Thresholds[0].Undecided));
+
+        static async Task QueryAsync(CpuScript script)
+        {
+            if (script.Now > 10)
+            {
+                await script.WaitAsync(5);
+                throw new TimeoutException();
+            }
+        }
+    }
+
+    [Fact]
+    public void OwnTimeouts_OfTheWarmUpBesideOneOfTheTarget_AreInvalid()
+    {
+        Script users = new("work", [Load.Users(140).For(seconds: 24)], []);
+        Case plan = new([users], Hanging) { Drones = 2, WarmUp = 4, Grace = 0.2, Timeout = 0.3 };
+        var hasHung = false;
+
+        var report = CpuScript.Run(plan, cost: 0.01, async (script, user) =>
+        {
+            var hangs = !hasHung && script.Now > 18;
+            hasHung |= hangs;
+            await CpuScript.GetAsync(user, hangs ? "/hang" : "/item");
+            await script.ComputeAsync(user, 0.01);
+            await user.ThinkAsync(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3));
+        });
+
+        Assert.Equal((1, Verdict.Invalid), (report.Scenarios[0].Measured.Failed, report.Verdict));
+    }
+
+    [Theory]
+    [InlineData(0.02, 0.003, 30, "p95", "< 300ms", Verdict.Invalid)]
+    [InlineData(0.02, 0.003, 30, "http.p95", "< 300ms", Verdict.Invalid)]
+    [InlineData(0.02, 0.003, 0.5, "errors", "< 1%", Verdict.Invalid)]
+    [InlineData(0.0002, 0.003, 30, "p95", "< 300ms", Verdict.Passed)]
+    [InlineData(0.0002, 0.6, 30, "p95", "< 300ms", Verdict.Failed)]
+    [InlineData(0.0002, 0.6, 0.5, "errors", "< 1%", Verdict.Failed)]
+    [InlineData(0.02, 3, 30, "p95", "< 300ms", Verdict.Failed)]
+    public void Logins_AllAtOnce_FailOnlyForASlowTarget(
+        double cost, double latency, double timeout, string statistic, string condition, Verdict verdict)
+    {
+        LoadStage users = Load.Users(40).For(seconds: 30), nobody = Load.Users(0).For(seconds: 1);
+        Case plan = new([], Healthy with { SlowPath = "/login", OutlierEvery = 1, Outlier = latency })
+        {
+            Timeout = timeout,
+            Limits = [new("work", "login", statistic, condition)],
+        };
+
+        // Users start before the load, where failed starts can abort the run, or with their stage.
+        var reports =
+            from load in timeout < latency ? [[nobody, users]] : new LoadStage[][] { [users], [nobody, users] }
+            from warmUp in (double[])[0, 10]
+            let run = plan with { Scripts = [new("work", [.. load], []) { LogsIn = true }], WarmUp = warmUp }
+            select CpuScript.Run(run, cost, ThinkAndGetAsync, LogInAsync);
+
+        Assert.All(reports, report => Assert.True(report.Verdict == verdict, $"{report.Verdict}: {report.Sentence}"));
+
+        static async Task ThinkAndGetAsync(CpuScript script, VirtualUser user)
+        {
+            await user.ThinkAsync(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(8));
+            await CpuScript.GetAsync(user);
+        }
+    }
+
+    [Fact]
+    public void Logins_CongestTheDroneBeforeTheLoad_AreNamedAsTheCause()
+    {
+        Script users = new("work", [Load.Users(40).For(seconds: 10)], []) { LogsIn = true };
+        Case plan = new([users], Healthy) { Limits = [new("work", "login", "p95", "< 300ms")] };
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, (script, _) => script.WaitAsync(1), LogInAsync);
+
+        Assert.StartsWith("The drones were congested while their users started.", report.Sentence.Text);
+        Assert.Equal((InvalidCause.Generator, "ramp-users"), (report.Reasons[0].Cause, report.Reasons[0].AdviceCode));
+    }
+
+    [Theory]
+    [InlineData("reader")]
+    [InlineData("swarm")]
+    public void Count_OfAStepThatOneIterationRepeatsBesideABusyScenario_IsUndecided(string scenario)
+    {
+        Script reader = new("reader", [new IterationsStage(1, 1, TimeSpan.FromSeconds(20))], []);
+        Case plan = new([Saturating, reader], Healthy) { Limits = [new(scenario, "page", "count", ">= 300")] };
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, (script, user) =>
+            script.Scenario == "work" ? CpuScript.GetAsync(user) : ReadAsync(script, user));
+
+        Assert.Equal((Verdict.Invalid, true), (report.Verdict, report.Thresholds[0].Undecided));
+
+        static async Task ReadAsync(CpuScript script, VirtualUser user)
+        {
+            while (script.Now < 8)
+            {
+                await CpuScript.GetAsync(user, "/page", "page");
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("work")]
+    [InlineData("swarm")]
+    public void Count_OfFixedWorkBesideUsersThatAddNothing_Fails(string scenario)
+    {
+        Script side = new("side", [Load.Users(1).For(seconds: 10)], []);
+        Case plan = new([Saturating, side], Rejecting) { Limits = [new(scenario, "call", "ok.count", ">= 500")] };
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, (script, user) =>
+            script.Scenario == "work" ? CpuScript.GetAsync(user) : user.ThinkAsync(TimeSpan.FromSeconds(2)).AsTask());
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(735, Verdict.Invalid)]
+    [InlineData(1000, Verdict.Failed)]
+    public void Count_WithAFewMissedArrivals_IsUndecidedOnlyIfTheyCouldReachIt(int limit, Verdict verdict)
+    {
+        Case plan = new([new("work", [Load.Rate(55).For(seconds: 24)], [])], Rejecting)
+        {
+            WarmUp = 4,
+            Limits = [new("work", "call", "ok.count", $">= {limit}")],
+        };
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, (_, user) => CpuScript.GetAsync(user));
+
+        Assert.Equal((1087, 726, verdict), (report.Totals.Finished, report.Thresholds[0].Value, report.Verdict));
+    }
+
+    [Theory]
+    [InlineData(0, Verdict.Failed)]
+    [InlineData(10, Verdict.Invalid)]
+    public void Checks_TooFewPassOnASaturatedDrone_FailIfNoneDoes(int passesPercent, Verdict verdict)
+    {
+        Script users = new("work", [Load.Users(50).For(seconds: 10)], []);
+        Case plan = new([users], Healthy) { Limits = [new("work", null, "checks", ">= 100")] };
+        var made = 0;
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, async (_, user) =>
+        {
+            await CpuScript.GetAsync(user);
+            user.Check("right", made++ % 100 < passesPercent);
+        });
+
+        Assert.Equal(verdict, report.Verdict);
+    }
+
+    private static Task LogInAsync(VirtualUser user) => CpuScript.GetAsync(user, "/login", "login");
+
+    private static RunReport RunWithStall(Case plan, double stall = 0.45) =>
+        CpuScript.Run(plan with { Timeout = 0.3 }, CpuCase.Cost, (script, user) => script.StallAndGetAsync(user, at: 5, stall));
+}
