@@ -27,6 +27,27 @@ public sealed class CongestionBoundsTests
         Assert.Equal((1, verdict), (report.Totals.Failed, report.Verdict));
     }
 
+    [Fact]
+    public void OwnTimeouts_BesideMissedArrivals_ExcuseACountTogether()
+    {
+        var report = RunWithStall(new([Steady], Healthy) { Limits = [new("work", null, "ok.count", ">= 200")] }, stall: 1.5);
+
+        Assert.Equal((true, true), (report.Totals.Failed > 0, report.Totals.Finished < 200));
+        Assert.Equal(Verdict.Invalid, report.Verdict);
+    }
+
+    [Fact]
+    public void OwnTimeout_InAScenarioThatEndsInTheWarmUp_IsInvalid()
+    {
+        Script early = new("early", [Load.Rate(10).For(seconds: 5)], []);
+        Case plan = new([Steady, early], Healthy) { WarmUp = 10, Timeout = 0.3 };
+
+        var report = CpuScript.Run(plan, CpuCase.Cost, (script, user) =>
+            script.Scenario == "early" ? script.StallAndGetAsync(user, at: 2, stall: 0.45) : script.ComputeAsync(user, 0.001));
+
+        Assert.Equal((Verdict.Invalid, "iterations-failed"), (report.Verdict, report.Reasons[0].Code));
+    }
+
     [Theory]
     [InlineData(0, Verdict.Invalid, "It was 61, but an undecided threshold ended the run.")]
     [InlineData(3, Verdict.Failed, null)]
@@ -158,6 +179,33 @@ public sealed class CongestionBoundsTests
         }
     }
 
+    [Theory]
+    [InlineData(0.003, Verdict.Invalid)]
+    [InlineData(0.4, Verdict.Failed)]
+    public void Logins_OnlyTheFirstWaitForTheDroneAndPartlyUnseen_FailOnlyIfTheQuickestIsSlow(double latency, Verdict verdict)
+    {
+        Script users = new("work", [Load.Users(200).For(seconds: 3)], []) { LogsIn = true };
+        Case plan = new([users], Healthy with { Latency = latency }) { Limits = [new("work", "login", "p95", "< 100ms")] };
+        var begun = 0;
+
+        var report = CpuScript.Run(plan, cost: 0, (script, _) => script.WaitAsync(1), (script, user) =>
+            user.StepAsync("login", async _ => await ConnectAndGetAsync(script, user)).AsTask());
+
+        Assert.Equal(verdict, report.Verdict);
+
+        // The drone's clock doesn't see the wait for a CPU that another drone has.
+        async Task ConnectAndGetAsync(CpuScript script, VirtualUser user)
+        {
+            if (begun++ < 64)
+            {
+                await script.ComputeAsync(user, 0.01);
+                await script.WaitAsync(0.6);
+            }
+
+            await CpuScript.GetAsync(user);
+        }
+    }
+
     [Fact]
     public void Logins_CongestTheDroneBeforeTheLoad_AreNamedAsTheCause()
     {
@@ -208,6 +256,7 @@ public sealed class CongestionBoundsTests
 
     [Theory]
     [InlineData(735, Verdict.Invalid)]
+    [InlineData(740, Verdict.Failed)]
     [InlineData(1000, Verdict.Failed)]
     public void Count_WithAFewMissedArrivals_IsUndecidedOnlyIfTheyCouldReachIt(int limit, Verdict verdict)
     {
@@ -240,7 +289,7 @@ public sealed class CongestionBoundsTests
         Assert.Equal(verdict, report.Verdict);
     }
 
-    private static Task LogInAsync(VirtualUser user) => CpuScript.GetAsync(user, "/login", "login");
+    private static Task LogInAsync(CpuScript script, VirtualUser user) => CpuScript.GetAsync(user, "/login", "login");
 
     private static RunReport RunWithStall(Case plan, double stall = 0.45) =>
         CpuScript.Run(plan with { Timeout = 0.3 }, CpuCase.Cost, (script, user) => script.StallAndGetAsync(user, at: 5, stall));

@@ -11,12 +11,12 @@ internal sealed class CpuScript(Func<OracleRun> run, TimeProvider time) : ILoadT
 
     public required Func<CpuScript, VirtualUser, Task> Iteration { get; init; }
 
-    public Func<VirtualUser, Task>? Start { get; init; }
+    public Func<CpuScript, VirtualUser, Task>? Start { get; init; }
 
     public double Now => time.GetElapsedTime(run().Target.Start!.Value).TotalSeconds;
 
     public static RunReport Run(
-        Case plan, double cost, Func<CpuScript, VirtualUser, Task> iteration, Func<VirtualUser, Task>? start = null)
+        Case plan, double cost, Func<CpuScript, VirtualUser, Task> iteration, Func<CpuScript, VirtualUser, Task>? start = null)
     {
         OracleRun? run = null;
         run = new(plan)
@@ -49,7 +49,8 @@ internal sealed class CpuScript(Func<OracleRun> run, TimeProvider time) : ILoadT
 
     public Task WaitAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), time);
 
-    public async ValueTask StartUserAsync(VirtualUser user, CancellationToken ct) => await (Start?.Invoke(user) ?? Task.CompletedTask);
+    public async ValueTask StartUserAsync(VirtualUser user, CancellationToken ct) =>
+        await (Start?.Invoke(this, user) ?? Task.CompletedTask);
 
     public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await Iteration(this, user);
 }

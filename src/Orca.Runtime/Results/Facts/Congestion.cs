@@ -12,6 +12,9 @@ namespace Orca.Results.Facts;
 /// <param name="probes">For how many nanoseconds the probes of all drones waited for their turn.</param>
 internal sealed class Congestion(Histogram probes)
 {
+    /// <summary>How many times their time on the clock the starts can have waited. It misses parts of so short a burst.</summary>
+    public const int MarginOfStarts = 3;
+
     // Below this share, a slow target's times only overlap with the drones' busy moments.
     private const double MostOfTheTime = 0.5;
 
@@ -32,6 +35,16 @@ internal sealed class Congestion(Histogram probes)
 
     /// <summary>Returns whether congestion delayed a user's start for longer than it can have delayed an iteration.</summary>
     public bool WasWorstInStarts(ScenarioMeasurement work) => FindLongestInStart(work) > CountMostWaits(work) * probes.Max;
+
+    /// <summary>Returns for how many nanoseconds congestion delayed a user's start at most.</summary>
+    public static long FindLongestInStart(ScenarioMeasurement work) =>
+        work.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Congested?.Times.Max ?? 0;
+
+    /// <summary>Counts the starts that congestion can have delayed for as long as the slowest failed one took.</summary>
+    public static long CountHeldUpStarts(ScenarioMeasurement work) =>
+        work.Steps.GetValueOrDefault(StepMeasurement.StartUser) is { Congested.Times: { } delays, NotOk: { Count: > 0 } failed }
+            ? delays.CountAbove(failed.Max / MarginOfStarts)
+            : 0;
 
     /// <summary>Estimates for how long users only waited for the drones: for a thread, and inside their iterations.</summary>
     public TimeSpan FindLostTime(ScenarioMeasurement work)
@@ -79,11 +92,8 @@ internal sealed class Congestion(Histogram probes)
         long CountOwn(DelayMeasurement? timeouts) => timeouts?.Times is { } times ? times.Count - times.CountAbove(longest) : 0;
     }
 
-    // Drones don't send the probes from before the measured time, when most users start.
+    // Drones don't send the probes from before the load, when most users start.
     private double BoundDelay(ScenarioMeasurement work) => Math.Max(CountMostWaits(work) * probes.Max, FindLongestInStart(work));
-
-    private static long FindLongestInStart(ScenarioMeasurement work) =>
-        work.Steps.GetValueOrDefault(StepMeasurement.StartUser)?.Congested?.Times.Max ?? 0;
 
     // Of an average iteration.
     private static double CountWaits(ScenarioMeasurement work)

@@ -39,7 +39,7 @@ internal sealed class DroneDelays
     public DroneDelays(RunStarted run, IEnumerable<LedgerMember> members, bool lostDrone)
     {
         (_run, _members, LostDrone) = (run, [.. members.Where(member => member.Newest is not null)], lostDrone);
-        _schedulingDelay = new(MergeSchedulingDelay);
+        _schedulingDelay = new(() => Merge(member => member.SchedulingDelay));
     }
 
     /// <summary>Whether a drone was lost, or its final measurements didn't arrive.</summary>
@@ -57,6 +57,9 @@ internal sealed class DroneDelays
         && !IsOver(_schedulingDelay.Value, work) && !IsOver(work.Lateness, work) && !IsOver(MergeWaits(work), work);
 
     public Congestion Congestion => field ??= new(_schedulingDelay.Value);
+
+    /// <summary>Gets the congestion for the work of the warm-up. It has the probes of the whole run.</summary>
+    public Congestion CongestionOfWarmUp => field ??= new(Merge(member => member.Newest!.Health.SchedulingDelay));
 
     /// <summary>Whether a drone's CPUs were saturated, and congestion took most of the iterations' time.</summary>
     public bool SetThePace(ScenarioMeasurement work) =>
@@ -243,12 +246,12 @@ internal sealed class DroneDelays
         return waits;
     }
 
-    private Histogram MergeSchedulingDelay()
+    private Histogram Merge(Func<LedgerMember, Histogram> delays)
     {
         var all = new Histogram(_run.Plan.Precision);
         foreach (var member in _members)
         {
-            all.Add(member.SchedulingDelay);
+            all.Add(delays(member));
         }
 
         return all;

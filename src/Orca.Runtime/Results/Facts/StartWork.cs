@@ -53,7 +53,7 @@ internal sealed class StartWork(RunOutcome run, int scenario)
         .Max(counts => counts.Sum());
 
     // Requests aren't counted by step and endpoint together, so an endpoint goes by how rare it is.
-    private static bool IsOfStart(ScenarioMeasurement work, string name) => work.Steps.ContainsKey(name)
+    public static bool IsOfStart(ScenarioMeasurement work, string name) => work.Steps.ContainsKey(name)
         ? work.PathOf(name).Contains(StepMeasurement.StartUser)
         : work.CountOf(name) <= work.RequestsWithin(StepMeasurement.StartUser).Sum(http => http.Requests);
 

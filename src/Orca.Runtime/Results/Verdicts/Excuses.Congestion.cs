@@ -9,10 +9,19 @@ namespace Orca.Results.Verdicts;
 /// <summary>What congested drones can explain: the rows of <see cref="Excuse.Swamped"/>.</summary>
 internal sealed partial class Excuses
 {
-    /// <summary>Returns whether a violation's work met congestion while its users started, and the drones kept up otherwise.</summary>
-    public bool IsOfCongestedStarts(Violation one) => WorkOf(one).Delays is var delays && delays.KeptUp(SetOf(one))
-        && delays.Congestion.WasWorstInStarts(
-            one.Rule == Rule.StartsFailed ? new StartWork(run, run.IndexOf(one.Scenario)).Work : WarmUpOf(one) ?? SetOf(one));
+    /// <summary>Returns whether a violation is about the starts of users, or about work with them, and they met congestion.</summary>
+    public bool IsOfCongestedStarts(Violation one)
+    {
+        var (delays, work) = (WorkOf(one).Delays, WarmUpOf(one) ?? SetOf(one));
+        return Congestion.FindLongestInStart(work) > 0 && one switch
+        {
+            { Rule: Rule.StartsFailed } => true,
+            { Planned: { Step: { } name, Statistic.Of: null } } => StartWork.IsOfStart(work, name),
+            { Planned.Statistic: { OfRequests: not null } or { Kind: StatisticKind.HttpErrors } } =>
+                delays.Congestion.WasWorstInStarts(work),
+            _ => false,
+        };
+    }
 
     private bool IsCongested(Violation one) => WorkOf(one).Delays.Congestion.Prevails(SetOf(one));
 
@@ -28,8 +37,9 @@ internal sealed partial class Excuses
     private bool AreOwnTimeouts(Violation one) => HasFailures(one, HttpMeasurement.IsTimeout) && CountOwnTimeouts(one) > 0
         && !OtherFailuresBreak(one) && HoldsInStageWithoutOwnFailures(one);
 
-    private bool IsLowForOwnTimeouts(Violation one) =>
-        IsLowAmount(one) && WorkOf(one).Delays.Congestion.CountTimeouts(SetOf(one)) is > 0 and var timeouts && HoldsWith(one, timeouts);
+    private bool IsLowForOwnTimeouts(Violation one) => IsLowAmount(one)
+        && WorkOf(one).Delays.Congestion.CountTimeouts(SetOf(one)) is > 0 and var timeouts
+        && HoldsWith(one, timeouts + WorkOf(one).Undelivered(one.Scenario));
 
     /// <summary>Counts how many of a violation's timeouts congestion can have caused.</summary>
     private double CountOwnTimeouts(Violation one)
@@ -37,11 +47,12 @@ internal sealed partial class Excuses
         var (work, set) = (WorkOf(one), SetOf(one));
         var occurrences = one.Planned?.Step is { } name ? set.OtherClients.GetValueOrDefault(name)?.Http.Requests ?? set.CountOf(name) : 0;
         var measured = work.Delays.Congestion.CountTimeouts(set, ofIteration: Math.Max(1, (double)occurrences / Math.Max(1, set.Started)));
-        var inWarmUp = work.Delays.Congestion.CountTimeouts(work.FindWarmUp(one.Scenario));
+        var inWarmUp = work.Delays.CongestionOfWarmUp.CountTimeouts(work.FindWarmUp(one.Scenario));
 
         // An iteration that began in the warm-up has its requests there, but its failure counts if it ends later.
-        var isOfStart = one.Rule == Rule.StartsFailed || WarmUpOf(one) is not null;
-        return measured + (isOfStart ? inWarmUp : Math.Min(inWarmUp, WorkRates.CountTimeouts(set.ErrorsWithoutTime)));
+        var coversWarmUp = one.Rule == Rule.StartsFailed || WarmUpOf(one) is not null;
+        var counted = measured + (coversWarmUp ? inWarmUp : Math.Min(inWarmUp, WorkRates.CountTimeouts(set.ErrorsWithoutTime)));
+        return IsOfCongestedStarts(one) ? Math.Max(counted, Congestion.CountHeldUpStarts(WarmUpOf(one) ?? set)) : counted;
     }
 
     // Drones don't say why the iterations of a stage failed, so all their own failures can be in it.
@@ -87,7 +98,7 @@ internal sealed partial class Excuses
         var (work, value) = (WorkOf(one), one.Result!.Value!.Value);
         var span = work.FindStage(one.Planned!) is { Period: var stage } ? stage.To - stage.From : work.GetSpan(one.Scenario);
         var least = StatisticText.IsRate(one.Planned!.Statistic) ? 1 / span.TotalSeconds : 1;
-        var average = value / Math.Max(1, CountIterations(one) - iterations);
+        var average = value / Math.Max(1, CountIterations(one) - WorkRates.CountTimeouts(SetOf(one).Errors));
         return Holds(one, Math.Round(value + (iterations * Math.Max(least, average)), 9));
     }
 

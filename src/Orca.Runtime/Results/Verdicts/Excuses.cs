@@ -87,7 +87,21 @@ internal sealed partial class Excuses(RunOutcome run)
     /// <summary>Returns how many milliseconds of a time were the drones' own delay, at the same percentile over all drones.</summary>
     public double OwnDelay(Violation one)
     {
-        var (threshold, work, set) = (AsJudged(one), WorkOf(one), SetOf(one));
+        var delay = EstimateDelay(one, AsJudged(one));
+        if (!IsOfCongestedStarts(one))
+        {
+            return delay;
+        }
+
+        // The quickest start shows what the target takes at least.
+        var min = AsJudged(one) with { Statistic = one.Planned!.Statistic with { Kind = StatisticKind.Min } };
+        var least = ThresholdEvaluator.Read(min, WorkOf(one)).Value - (Congestion.MarginOfStarts * EstimateDelay(one, min));
+        return Math.Max(delay, Math.Min(Congestion.MarginOfStarts * delay, one.Result!.Value - least ?? 0));
+    }
+
+    private double EstimateDelay(Violation one, Threshold threshold)
+    {
+        var (work, set) = (WorkOf(one), WarmUpOf(one) ?? SetOf(one));
         var time = threshold.Statistic;
         var isResponse = threshold.Step is null && time is { OfService: false, Of: null, OfRequests: null };
 
@@ -100,9 +114,8 @@ internal sealed partial class Excuses(RunOutcome run)
             _ => Estimate(time with { Kind = StatisticKind.Percentile, Percentile = 100 - (share * (100 - time.Percentile)) }),
         };
 
-        double Estimate(Statistic statistic) => WarmUpOf(one) is { } warmUp
-            ? work.Delays.Congestion.EstimateDelay(warmUp, ThresholdEvaluator.SubjectOf(threshold, warmUp), statistic) / 1e6
-            : work.Delays.EstimateDelay(statistic, isResponse, set, ThresholdEvaluator.SubjectOf(threshold, set));
+        double Estimate(Statistic statistic) =>
+            work.Delays.EstimateDelay(statistic, isResponse, set, ThresholdEvaluator.SubjectOf(threshold, set));
     }
 
     /// <summary>Returns what a rate or a count could have been if the drones had delivered the whole load.</summary>
@@ -296,8 +309,17 @@ internal sealed partial class Excuses(RunOutcome run)
 
     private ScenarioMeasurement SetOf(Violation one) => WorkOf(one).FindScenario(one.Scenario)!;
 
-    private ScenarioMeasurement? WarmUpOf(Violation one) =>
-        one.Planned is null ? null : ThresholdEvaluator.FindWarmUp(one.Planned, WorkOf(one));
+    /// <summary>Returns the work of the warm-up, if a violation is about that, because the measured time has none of its kind.</summary>
+    private ScenarioMeasurement? WarmUpOf(Violation one)
+    {
+        var work = one.Rule switch
+        {
+            Rule.StartsFailed => new StartWork(run, run.IndexOf(one.Scenario)).Work,
+            Rule.IterationsFailed => run.Failed[run.IndexOf(one.Scenario)].Work,
+            _ => one.Planned is null ? null : ThresholdEvaluator.FindWarmUp(one.Planned, WorkOf(one)),
+        };
+        return ReferenceEquals(work, SetOf(one)) ? null : work;
+    }
 
     private DeliveryMeasurement? ChannelOf(Violation one) =>
         one is { Planned.Statistic: { Of: not null, Name: { } name }, Result.Value: not null }
