@@ -99,6 +99,25 @@ public sealed class EdgeExampleTests
         Assert.Equal((Verdict.Passed, true), (report.Verdict, report.Scenarios[0].WarmUp!.Failed > 0));
     }
 
+    [Theory]
+    [InlineData("iteration")]
+    [InlineData("check")]
+    [InlineData("step")]
+    public void Stuck_OthersThinkBesideARequestThatNobodyAwaits_Fails(string next)
+    {
+        Act[] rest = next switch
+        {
+            "iteration" => [Beacon, new Think(4, 4)],
+            "check" => [Beacon, new Think(4, 4), new Check("fine", true)],
+            _ => [new InStep("read") { Parts = [Beacon, new Think(4, 4)] }],
+        };
+        var target = new TargetKind { Latency = 0.04, FrozenFrom = 5.3 };
+
+        var report = Run(Shop(Load.Rate(10).For(seconds: 10), target, [Home, new Think(4, 4), .. rest]) with { Grace = 5 });
+
+        Assert.Equal((Verdict.Failed, "stuck-users"), (report.Verdict, report.Sentence.Code));
+    }
+
     private static Case Shop(LoadStage load, TargetKind target, params Act[] acts) => new([new("shop", [load], [.. acts])], target);
 
     private static RunReport Run(Case run) => new OracleRun(run).Run();

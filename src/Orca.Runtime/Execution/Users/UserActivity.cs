@@ -144,25 +144,13 @@ internal sealed class UserActivity(UserLoop user)
     public void Received(UserStep? step, long now)
     {
         _silence = null;
-        EndWait(step, now);
+        EndWait(step, now, isComplete: true);
     }
 
     /// <summary>Notes that the user goes on. That ends a silence, unless the test has only caught a timeout.</summary>
-    public void EndWait(UserStep? step, long now)
-    {
-        var wait = now - _waitsSince;
-        if (!_isAtWork || wait < 0)
-        {
-            return;
-        }
-
-        _waitsSince = now;
-        _silence = _hasStalled || wait == 0 ? _silence : null;
-        if (!OnlyThinks)
-        {
-            Load.Recorder.Waited(step?.Number ?? Load.HttpStep, Load.Run.Clock.Nanoseconds(wait));
-        }
-    }
+    /// <remarks>If it goes on beside a request that is still open, it may only have thought, so that is no usual wait.</remarks>
+    public void EndWait(UserStep? step, long now) =>
+        EndWait(step, now, isComplete: !WasParallel || (step?.Activity.Working ?? _own.Working) == 0);
 
     /// <summary>Notes that a wait was canceled or timed out. Such waits add up to one silence until the user makes progress.</summary>
     public void Stall(UserStep? step, long now)
@@ -182,6 +170,22 @@ internal sealed class UserActivity(UserLoop user)
 
     /// <summary>Notes that the plan is done with the user, which may still be in a silence.</summary>
     public void Leave() => Interlocked.Exchange(ref _silence, null)?.ReachEnd();
+
+    private void EndWait(UserStep? step, long now, bool isComplete)
+    {
+        var wait = now - _waitsSince;
+        if (!_isAtWork || wait < 0)
+        {
+            return;
+        }
+
+        _waitsSince = now;
+        _silence = _hasStalled || wait == 0 ? _silence : null;
+        if (isComplete && !OnlyThinks)
+        {
+            Load.Recorder.Waited(step?.Number ?? Load.HttpStep, Load.Run.Clock.Nanoseconds(wait));
+        }
+    }
 
     private void Change(StepUse scope, int thinking, int working)
     {
