@@ -178,6 +178,17 @@ public sealed class HostsExampleTests
         Assert.Contains("on drone d2", slow.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Remarks_AllDronesFailAndOneSooner_CallNoDroneSlow()
+    {
+        var run = Shop(Near, new(0.001, Trouble.FailingReplica), new(0.25)) with { Target = new() { Latency = 0.15, Failing = "*" } };
+
+        var report = Run(run);
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.DoesNotContain(report.Reasons.Concat(report.Remarks), finding => finding.Code == "drone-slow");
+    }
+
     private static Case Shop(params Link[] links) =>
         new([new("shop", [Load.Rate(4 * links.Length).For(seconds: 10)], [new Get("/home", Handling.Ensure)])], new())
         {

@@ -86,13 +86,14 @@ internal sealed class DroneComparison(RunOutcome run)
                       let endpoint = drone.Measured(scenario)?.Endpoints.GetValueOrDefault(name)
                       where endpoint?.Times.Count > 0
                       select (Drone: drone, endpoint.Http, endpoint.Times)).ToList();
-        if (drones.Count < 2)
+
+        // Failures don't show the usual time, because they are often quick.
+        var served = drones.FindAll(one => 2 * one.Http.Failed < one.Http.Requests);
+        if (drones.Count < 2 || served.Count == 0)
         {
             return null;
         }
 
-        // Quick failures aren't the usual time.
-        var served = drones.FindAll(one => 2 * one.Http.Failed < one.Http.Requests) is [_, ..] some ? some : drones;
         var usual = served.Select(one => (one.Times.ValueAt(50) / 1e6) - one.Drone.Distance).Order().ElementAt(served.Count / 4);
         var slow = Math.Max(SlowFactor * usual, usual + SlowExcess);
 
