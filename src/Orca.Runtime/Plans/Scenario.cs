@@ -79,13 +79,14 @@ public sealed partial record Scenario
     }
 
     /// <summary>
-    /// Returns the first quarter of the measured time, up to 10 s or a pause. Its arrivals show how long one takes without a backlog.
+    /// Returns the first quarter of the measured time, up to 10 s or halfway to a pause.
+    /// Its arrivals show how long one takes without a backlog.
     /// </summary>
     internal (TimeSpan From, TimeSpan To) FirstArrivals(TimeSpan warmUp)
     {
         var measured = LoadTimes.Of(this).Within(warmUp, End);
         var (from, to) = measured.Periods.FirstOrDefault((warmUp, warmUp));
         var length = Math.Min(measured.Length.Ticks / 4, 10 * TimeSpan.TicksPerSecond);
-        return (from, from + TimeSpan.FromTicks(Math.Min(length, (to - from).Ticks)));
+        return (from, from + TimeSpan.FromTicks(Math.Min(length, (to - from).Ticks / 2)));
     }
 }

@@ -88,6 +88,40 @@ public sealed class PlanExampleTests
         Assert.Equal(Enumerable.Range(0, 50), run.Visits.Select(visit => visit.Row).OfType<int>().Order());
     }
 
+    // The timers make the ramp's iterations half a millisecond longer than the first ones.
+    [Fact]
+    public void Rate_PauseAndEndEachLeaveOneMoreThanExpected_IsTheRateAsked()
+    {
+        var poll = new Repeat(3) { Parts = [new Think(0.03, 0.03), new Get("/job", Handling.Ensure)] };
+        var shop = Shop(new() { Latency = 0.15 }, Rate(20, 3), Load.Pause(seconds: 2), Load.RampRate(2, 20).For(seconds: 3));
+
+        var report = Run(shop.With(script => script with { Acts = [new Together { Parts = [new Get("/home", Handling.Ensure), poll] }] }));
+
+        Assert.Equal(15.5, report.Totals.Rate, 0.001);
+    }
+
+    [Fact]
+    public void Rate_BacklogOfAShortBurstBeforeAPause_IsWhatTheTargetFinished()
+    {
+        var target = new TargetKind { Latency = 0.01, Capacity = 4.6 };
+
+        var report = Run(Shop(target, Rate(20, 2), Load.Pause(seconds: 6), Load.RampRate(0, 20).For(seconds: 6)));
+
+        Assert.Equal(target.Capacity, report.Totals.Rate, 0.05 * target.Capacity);
+        Assert.Contains(report.Remarks, remark => remark.Code == "backlog");
+    }
+
+    [Fact]
+    public void Diagnosis_OnlyIterationsOfTheWarmUpAreSlow_FindsNoColdStart()
+    {
+        var users = Load.Users(2).For(seconds: 5);
+        var shop = Shop(new() { Latency = 0.04, FrozenFrom = 1.3, FrozenTo = 5.3 }, users, Load.Pause(seconds: 2), users);
+
+        var report = Run(shop.With(script => script with { Pace = 0.3 }) with { WarmUp = 1.5 });
+
+        Assert.DoesNotContain(report.Diagnosis?.Patterns ?? [], pattern => pattern.Kind == "cold-start");
+    }
+
     private static RateStage Rate(decimal rate, double seconds) => Load.Rate(rate).For(seconds: seconds);
 
     private static Case Shop(TargetKind target, params LoadStage[] load) => new([new("shop", [.. load], [Home])], target);

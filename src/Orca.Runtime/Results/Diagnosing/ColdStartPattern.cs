@@ -29,6 +29,13 @@ internal static class ColdStartPattern
         var (peak, to) = (cold.Max(point => point.Times.Max), cold[^1].Moment.To);
         var moments = course.Moments.FindAll(moment => moment.From >= begin.From && moment.To <= to);
         var later = course.Moments.FindAll(moment => moment.From >= to && moment.To <= report.RunTime);
+
+        // Slow iterations of the warm-up can end before the first measured one starts.
+        if (moments.Count == 0)
+        {
+            return null;
+        }
+
         var isOnlyStart = 2 * moments.Count <= later.Count && 20 * warm.Count(point => 2 * point.Times.Max > peak + usual) < warm.Count;
 
         // The first connections take round trips for DNS, TCP, and TLS.

@@ -67,7 +67,9 @@ internal sealed class BacklogGrowth(
 
         var delay = FindOwnDelay(distanceSpread);
         var surplus = Beginnings.Max(beginning => CountSurplus(beginning, delay));
-        if (!Exceeds(surplus, Notable))
+
+        // Arrivals are whole, so each pause can leave one more than expected, as the end can.
+        if (surplus <= Times.Periods.Count() || !Exceeds(surplus, Notable))
         {
             // On a saturated link or processor, later arrivals hold up the first ones too, whose times then explain anything.
             return Exceeds(left, MostLeft) ? FellBehind.Possibly : FellBehind.No;
