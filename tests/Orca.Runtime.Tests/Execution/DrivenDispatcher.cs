@@ -1,5 +1,6 @@
 using Orca.Execution;
 using Orca.Execution.Platform;
+using Orca.Measurement;
 
 namespace Orca.Tests.Execution;
 
@@ -7,6 +8,7 @@ namespace Orca.Tests.Execution;
 /// <remarks>A test that never awaits would run forever here: the clock stands still while it runs.</remarks>
 internal sealed class DrivenDispatcher : Dispatcher
 {
+    private readonly TimeProvider _time;
     private readonly RunClock _clock;
     private readonly ITimer _timer;
     private readonly Lock _lock = new();
@@ -25,12 +27,15 @@ internal sealed class DrivenDispatcher : Dispatcher
     private DrivenDispatcher(TimeProvider time, RunClock clock)
         : base(clock)
     {
-        _clock = clock;
+        (_time, _clock) = (time, clock);
         _timer = time.CreateTimer(_ => WakeBy(long.MinValue), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Gets whether the test's hooks and cancellation callbacks stay on the same thread too. They must not block then.</summary>
     public bool HasOneThread { get; init; }
+
+    /// <summary>Gets how long the drone's probe waits for a thread, which makes the drone count as congested.</summary>
+    public TimeSpan ProbeDelay { get; init; }
 
     public override long Backlog => 0;
 
@@ -68,6 +73,12 @@ internal sealed class DrivenDispatcher : Dispatcher
 
     public override void Run(IThreadPoolWorkItem work)
     {
+        if (work is SchedulingProbe && ProbeDelay > TimeSpan.Zero)
+        {
+            _time.CreateTimer(_ => work.Execute(), null, ProbeDelay, Timeout.InfiniteTimeSpan);
+            return;
+        }
+
         lock (_lock)
         {
             _work.Enqueue(work);

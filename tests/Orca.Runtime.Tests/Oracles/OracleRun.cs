@@ -253,7 +253,8 @@ internal sealed class OracleRun
         var state = ImmutableDictionary<string, string>.Empty;
         plan = FewUsers.Apply(plan, FewUsers.Find(plan, new string?[Case.Drones], state));
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
-        var dispatcher = new DrivenDispatcher(_time) { HasOneThread = true };
+        var probeDelay = Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.NoCpu, HasCongestionClock: true } full ? full.Delay : 0;
+        var dispatcher = new DrivenDispatcher(_time) { HasOneThread = true, ProbeDelay = TimeSpan.FromSeconds(probeDelay) };
         Cpus.AddRange(RequestCost is { } cost ? [new(dispatcher, Target, _time, cost) { Blocks = Blocks }] : []);
         var engine = new LoadEngine(new()
         {
@@ -268,7 +269,7 @@ internal sealed class OracleRun
         });
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(rank, Case.Drones));
         using var limit = new CancellationTokenSource(SetUpTime / 2, _time);
-        if (RequestCost is not null && Case.Scripts.Any(script => script.LogsIn))
+        if (probeDelay > 0 || (RequestCost is not null && Case.Scripts.Any(script => script.LogsIn)))
         {
             engine.MeasureHealth();
         }

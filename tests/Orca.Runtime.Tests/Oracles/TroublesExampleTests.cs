@@ -36,7 +36,7 @@ public sealed class TroublesExampleTests
     [Fact]
     public void Threshold_TimeoutsInsideASwampedDrone_IsUndecided()
     {
-        var swamped = new Link(0.001, Trouble.NoCpu) { Delay = 6 };
+        var swamped = new Link(0.001, Trouble.NoCpu) { Delay = 6, HasCongestionClock = false };
 
         var report = Run(Load.Rate(8).For(seconds: 10), new("shop", null, "errors", "< 1%"), new(), Near, swamped);
 
@@ -56,16 +56,45 @@ public sealed class TroublesExampleTests
         Assert.Equal((Verdict.Failed, TimeSpan.FromSeconds(1)), (report.Verdict, report.RunTime));
     }
 
-    // Only the longer run has enough samples to show that the drone was behind.
+    [Fact]
+    public void Threshold_OfABusyDroneInARunThatEndsAfterASecond_IsUndecided()
+    {
+        var report = new OracleRun(new([new("shop", [Load.Rate(12).For(seconds: 10)], [Home])], new())
+        {
+            Drones = 3,
+            Links = [Near, Refused, new(0.001, Trouble.NoCpu) { Delay = 0.3 }],
+            Limits = [new("shop", null, "errors", "< 1%", Aborts: true), new("shop", "GET /home", "p99", "< 200ms")],
+        }).Run();
+
+        Assert.Equal((Verdict.Invalid, TimeSpan.FromSeconds(1), true), (report.Verdict, report.RunTime, report.Thresholds[1].Undecided));
+    }
+
     [Theory]
-    [InlineData(0.4, 10, Verdict.Failed)]
-    [InlineData(1.6, 10, Verdict.Failed)]
-    [InlineData(0.4, 30, Verdict.Invalid)]
-    public void Sentence_TooFewUsersThatThinkOnAnOverloadedMachine_BlamesTheTest(double delay, int seconds, Verdict verdict)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void UserTime_OfALateDroneBesideABusyOne_IsMissing(bool hasClock)
+    {
+        var late = new Link(0.001, Trouble.Late) { At = 3 };
+        var busy = new Link(0.001, Trouble.NoCpu) { Delay = 1.6, HasCongestionClock = hasClock };
+
+        var report = Run(Load.Users(3).For(seconds: 10), new("shop", null, "errors", "< 1%"), new() { Latency = 0.15 }, Near, late, busy);
+
+        Assert.Equal(Verdict.Invalid, report.Verdict);
+        Assert.Contains(report.Reasons, reason => reason.Code == "user-time-missing");
+    }
+
+    // Without a congestion clock, only the longer run has enough samples to show that the drone was behind.
+    [Theory]
+    [InlineData(0.4, 10, false, Verdict.Failed)]
+    [InlineData(1.6, 10, false, Verdict.Failed)]
+    [InlineData(0.4, 30, false, Verdict.Invalid)]
+    [InlineData(1.6, 10, true, Verdict.Invalid)]
+    public void Sentence_TooFewUsersThatThinkOnAnOverloadedMachine_BlamesTheTest(double delay, int seconds, bool hasClock, Verdict verdict)
     {
         Script shop = new("shop", [Load.Rate(5).For(seconds: seconds)], [Home, new Think(3, 3)]) { MaxUsers = 4 };
+        var busy = new Link(0.001, Trouble.NoCpu) { Delay = delay, HasCongestionClock = hasClock };
 
-        var report = new OracleRun(new([shop], new() { Latency = 0.45 }) { Links = [new(0.001, Trouble.NoCpu) { Delay = delay }] }).Run();
+        var report = new OracleRun(new([shop], new() { Latency = 0.45 }) { Links = [busy] }).Run();
 
         Assert.StartsWith("The test has too few users for its think time", report.Sentence.Text, StringComparison.Ordinal);
         Assert.Equal((verdict, "raise-max-users"), (report.Verdict, report.Sentence.AdviceCode));

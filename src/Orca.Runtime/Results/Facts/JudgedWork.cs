@@ -225,6 +225,13 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         return lost < set.UserTime ? lost : set.UserTime;
     }
 
+    /// <summary>Estimates the share of a scenario's user time in which the users only waited for the drones.</summary>
+    public double GetSlowdown(int scenario)
+    {
+        var set = work.Measured[scenario];
+        return Math.Max(delays.Slowdown(set), set.UserTime > TimeSpan.Zero ? GetDelayedTime(scenario) / set.UserTime : 0);
+    }
+
     /// <summary>Estimates how many iterations are missing because the drones didn't deliver the whole load.</summary>
     public double Undelivered(string scenario)
     {
@@ -237,8 +244,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         var (load, set) = (GetLoad(index), work.Measured[index]);
         var arrivals = Math.Max(0, load.ArrivalsUnaccounted) + load.Missed + (MayHaveDropped(scenario) ? load.Dropped : 0);
         var iterations = delays.LostDrone || Uncut is not null ? load.IterationsPlanned - load.IterationsFinished ?? 0 : 0;
-        var slowdown = Math.Max(delays.Slowdown(set), load.UserTime > TimeSpan.Zero ? GetDelayedTime(index) / load.UserTime : 0);
-        var share = load.UserTimePlanned > TimeSpan.Zero ? Math.Min(load.UserTime / load.UserTimePlanned, 1) * (1 - slowdown) : 1;
+        var share = load.UserTimePlanned > TimeSpan.Zero ? Math.Min(load.UserTime / load.UserTimePlanned, 1) * (1 - GetSlowdown(index)) : 1;
         return arrivals + iterations + (share > 0 ? (set.Started - load.ArrivalsStarted) * ((1 / share) - 1) : double.PositiveInfinity);
     }
 

@@ -154,7 +154,10 @@ internal sealed class Rules(RunOutcome run, int scenario)
     {
         var missing = _load.UserTimePlanned - _load.UserTime;
         var iterations = _work.Started - _load.ArrivalsStarted;
-        var areFew = _load.UserTime > TimeSpan.Zero && iterations * (missing / _load.UserTime) < FewestUndelivered;
+
+        // A busy drone does fewer iterations, which mustn't make those of the missing time seem few.
+        var working = _load.UserTime * (1 - run.Judged.GetSlowdown(scenario));
+        var areFew = working > TimeSpan.Zero && iterations * (missing / working) < FewestUndelivered;
         return run.Ending.Aborted is not null || areFew ? TimeSpan.Zero : missing - ((1 - Limits.Delivered) * _load.UserTimePlanned);
     }
 }
