@@ -126,8 +126,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
             limit => limit.Limit is { Place: null, Statistic: "errors" } && IsPlain(limit.Result)))
         {
             var (failed, cut) = (all.Count(_reference.FailedInMeasuredTime), _reference.Iterations.FindAll(visit => visit.IsCut));
-            var cutFailed =
-                cut.Count(visit => Reference.FailuresOf(visit).Any(deed => deed.Thrown is null && _reference.IsMeasured(deed.Ended)));
+            var cutFailed = cut.Count(visit => Reference.FailuresBeforeCut(visit).Any(deed => _reference.IsMeasured(deed.Ended)));
             var withCut = all.Count + Math.Max(cutFailed, cut.Count(visit => _reference.IsMeasured(_reference.DueOf(visit))));
             var share = 100 * Math.Max((double)failed / Math.Max(1, all.Count), (double)(failed + cutFailed) / Math.Max(1, withCut));
             Expect(!HasPlainFailures || IsNear(result.Value ?? 0, share, 0.001), 1, "Failures after the warm-up don't count",

@@ -38,6 +38,8 @@ public sealed class OracleTests
     [InlineData(7977963)] // A dead target comes back.
     [InlineData(7978837)] // One drone has no ports, and another is cut off.
     [InlineData(7979128)] // One drone's requests fail quickly.
+    [InlineData(8162373)] // A branch fails, and the other one is canceled.
+    [InlineData(8167046)] // A threshold ends the run before a drone runs out of files.
     [Trait("Duration", "Slow")]
     public void Seed_OfARareCase_BreaksNoLaw(int seed) => Assert.Empty(Check(Draw(seed), seed));
 

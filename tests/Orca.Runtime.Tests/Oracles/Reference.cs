@@ -93,6 +93,10 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         _ => deed.HasFailed,
     });
 
+    /// <summary>Returns those that count if it is canceled. Orca sees a server's error, but not what a parallel branch threw.</summary>
+    public static IEnumerable<Deed> FailuresBeforeCut(Visit visit) =>
+        FailuresOf(visit).Where(deed => deed.Thrown is null || (deed.Status >= 500 && HasFailed(visit, deed)));
+
     /// <summary>Returns whether an iteration failed after the warm-up.</summary>
     public bool FailedInMeasuredTime(Visit visit) =>
         visit.Thrown is not null ? IsMeasured(visit.Ended) : FailuresOf(visit).Any(deed => IsMeasured(deed.Ended));

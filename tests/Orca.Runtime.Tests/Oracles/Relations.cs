@@ -14,8 +14,8 @@ internal static class Relations
     /// <summary>Law 19: a second trouble of the generator never turns invalid into failed or passed.</summary>
     public static Violation? OneTroubleLess(Case run, RunReport report)
     {
-        // A threshold can end the run before a late drone has missed anything.
-        var endedFirst = run.Links.Any(link => link.Trouble == Trouble.Late && link.At >= report.RunTime.TotalSeconds);
+        // A threshold can end the run before a late drone has missed anything, or another has run out of files.
+        var endedFirst = run.Links.Any(link => link.Trouble is Trouble.Late or Trouble.NoFiles && link.At >= report.RunTime.TotalSeconds);
         if (!run.HasHardTroubles || report.Verdict == Verdict.Invalid || endedFirst)
         {
             return null;
