@@ -28,7 +28,16 @@ internal sealed class ScenarioShard(int precision)
     /// <summary>Gets the waits, by the number of their step.</summary>
     public WaitTimes?[] AllWaits => Volatile.Read(ref _waits);
 
-    public WaitTimes Waits(int step) => ((uint)step < (uint)_waits.Length ? _waits[step] : null) ?? PartShard.Put(ref _waits, step, new());
+    public WaitTimes Waits(int step, bool hasThink) =>
+        FindWaits(step, hasThink) ?? PartShard.Put(ref _waits, IndexOfWaits(step, hasThink), new());
+
+    public WaitTimes? FindWaits(int step, bool hasThink)
+    {
+        var (all, index) = (AllWaits, IndexOfWaits(step, hasThink));
+        return (uint)index < (uint)all.Length ? all[index] : null;
+    }
+
+    private static int IndexOfWaits(int step, bool hasThink) => (2 * step) + (hasThink ? 1 : 0);
 }
 
 /// <summary>What one thread has recorded for one scenario during the warm-up, or after it.</summary>

@@ -118,6 +118,16 @@ public sealed class EdgeExampleTests
         Assert.Equal((Verdict.Failed, "stuck-users"), (report.Verdict, report.Sentence.Code));
     }
 
+    [Fact]
+    public void Stuck_UsersThinkBesideALongPollWhenTheGraceEnds_Passes()
+    {
+        var target = new TargetKind { Latency = 0.04, SlowPath = Beacon.Path, OutlierEvery = 1, Outlier = 25 };
+
+        var report = Run(Shop(Load.Users(5).For(seconds: 13), target, Home, Beacon, new Think(4, 4)) with { Grace = 2, Timeout = 100 });
+
+        Assert.Equal((Verdict.Passed, 0), (report.Verdict, report.Totals.Stuck));
+    }
+
     private static Case Shop(LoadStage load, TargetKind target, params Act[] acts) => new([new("shop", [load], [.. acts])], target);
 
     private static RunReport Run(Case run) => new OracleRun(run).Run();

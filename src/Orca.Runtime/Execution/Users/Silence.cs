@@ -5,14 +5,14 @@ namespace Orca.Execution.Users;
 /// <summary>
 /// The waits of a user that were given up, with no progress between them. Once they are long enough, the user is stuck. Thread-safe.
 /// </summary>
-internal sealed class Silence(UserLoop user, int step, long since)
+internal sealed class Silence(UserLoop user, int step, bool hasThink, long since)
 {
     private const int UsualWaits = 10;
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly ScenarioLoad _load = user.Load;
-    private readonly long _usualWait = user.Load.Recorder.UsualWait(step);
+    private readonly long _usualWait = user.Load.Recorder.UsualWait(step, hasThink);
     private long _length;
     private long _unrecorded;
     private bool _isStuck;

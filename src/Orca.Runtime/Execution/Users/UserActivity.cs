@@ -18,6 +18,10 @@ internal sealed class UserActivity(UserLoop user)
     private Silence? _silence;
     private int _requestsOutsideSteps;
     private int _turn;
+    private int _thinks;
+
+    // Whether the user has thought during this wait, beside other work. That may be a request that nobody awaits.
+    private bool _waitHasThink;
     private bool _isAtWork;
     private bool _hasStalled;
     private bool _wasCutPolling;
@@ -54,7 +58,8 @@ internal sealed class UserActivity(UserLoop user)
             _gate.Leave();
         }
 
-        (_own.Thought, _own.Since, _waitsSince) = (0, now, now);
+        (_own.Thought, _own.Since) = (0, now);
+        BeginWait(now);
         (_isAtWork, _hasStalled, WasCutThinking, WasParallel) = (true, false, false, false);
         _wasCutPolling = false;
         _congestion = OnlyThinks ? 0 : Load.Run.Congestion.At(now);
@@ -144,13 +149,26 @@ internal sealed class UserActivity(UserLoop user)
     public void Received(UserStep? step, long now)
     {
         _silence = null;
-        EndWait(step, now, isComplete: true);
+        EndWait(step, now);
     }
 
     /// <summary>Notes that the user goes on. That ends a silence, unless the test has only caught a timeout.</summary>
-    /// <remarks>If it goes on beside a request that is still open, it may only have thought, so that is no usual wait.</remarks>
-    public void EndWait(UserStep? step, long now) =>
-        EndWait(step, now, isComplete: !WasParallel || (step?.Activity.Working ?? _own.Working) == 0);
+    public void EndWait(UserStep? step, long now)
+    {
+        var wait = now - _waitsSince;
+        if (!_isAtWork || wait < 0)
+        {
+            return;
+        }
+
+        _silence = _hasStalled || wait == 0 ? _silence : null;
+        if (!OnlyThinks)
+        {
+            Load.Recorder.Waited(step?.Number ?? Load.HttpStep, _waitHasThink, Load.Run.Clock.Nanoseconds(wait));
+        }
+
+        BeginWait(now);
+    }
 
     /// <summary>Notes that a wait was canceled or timed out. Such waits add up to one silence until the user makes progress.</summary>
     public void Stall(UserStep? step, long now)
@@ -159,8 +177,9 @@ internal sealed class UserActivity(UserLoop user)
         var isUnderLoad = Load.EndsAt != long.MaxValue && !Load.Run.IsClosed;
         _gate.Enter();
         var (from, isWaiting) = (Math.Min(_waitsSince, now), _isAtWork && !OnlyThinks && isUnderLoad);
-        (_waitsSince, _hasStalled) = (now, true);
-        var silence = isWaiting ? _silence ??= new(user, step?.Number ?? Load.HttpStep, from) : null;
+        var silence = isWaiting ? _silence ??= new(user, step?.Number ?? Load.HttpStep, _waitHasThink, from) : null;
+        _hasStalled = true;
+        BeginWait(now);
         _gate.Leave();
         silence?.Extend(from, now);
     }
@@ -171,26 +190,14 @@ internal sealed class UserActivity(UserLoop user)
     /// <summary>Notes that the plan is done with the user, which may still be in a silence.</summary>
     public void Leave() => Interlocked.Exchange(ref _silence, null)?.ReachEnd();
 
-    private void EndWait(UserStep? step, long now, bool isComplete)
-    {
-        var wait = now - _waitsSince;
-        if (!_isAtWork || wait < 0)
-        {
-            return;
-        }
-
-        _waitsSince = now;
-        _silence = _hasStalled || wait == 0 ? _silence : null;
-        if (isComplete && !OnlyThinks)
-        {
-            Load.Recorder.Waited(step?.Number ?? Load.HttpStep, Load.Run.Clock.Nanoseconds(wait));
-        }
-    }
+    private void BeginWait(long now) => (_waitsSince, _waitHasThink) = (now, _thinks > 0);
 
     private void Change(StepUse scope, int thinking, int working)
     {
         _gate.Enter();
+        _thinks += thinking;
         Propagate(scope, thinking, working);
+        _waitHasThink |= thinking > 0;
         _gate.Leave();
     }
 
@@ -224,10 +231,10 @@ internal sealed class UserActivity(UserLoop user)
     {
         if (begins && _isAtWork && now > _waitsSince)
         {
-            Load.Recorder.Waited(Load.HttpStep, Load.Run.Clock.Nanoseconds(now - _waitsSince));
+            Load.Recorder.Waited(Load.HttpStep, _waitHasThink, Load.Run.Clock.Nanoseconds(now - _waitsSince));
         }
 
-        _waitsSince = now;
+        BeginWait(now);
         _congestion = Load.Run.Congestion.At(now) - _congestion;
     }
 }
