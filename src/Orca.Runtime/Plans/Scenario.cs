@@ -86,7 +86,17 @@ public sealed partial record Scenario
     {
         var measured = LoadTimes.Of(this).Within(warmUp, End);
         var (from, to) = measured.Periods.FirstOrDefault((warmUp, warmUp));
-        var length = Math.Min(measured.Length.Ticks / 4, 10 * TimeSpan.TicksPerSecond);
-        return (from, from + TimeSpan.FromTicks(Math.Min(length, (to - from).Ticks / 2)));
+        var length = Min(measured.Length / 4, TimeSpan.FromSeconds(10));
+        if (to - from >= TimeSpan.FromSeconds(2))
+        {
+            return (from, from + Min(length, (to - from) / 2));
+        }
+
+        // A brief period has too few arrivals to halve it. If it is shorter than the quarter, the next one adds to them.
+        var missing = length - (to - from);
+        var next = measured.Periods.ElementAtOrDefault(1);
+        return (from, missing > TimeSpan.Zero ? next.From + Min(missing, (next.To - next.From) / 2) : from + length);
+
+        static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
     }
 }

@@ -112,6 +112,27 @@ public sealed class PlanExampleTests
     }
 
     [Fact]
+    public void Rate_BacklogInEachOfManySmallBursts_Fails()
+    {
+        LoadStage[] bursts = [.. Enumerable.Range(0, 59).Select(i => i % 2 == 0 ? (LoadStage)Rate(4, 1) : Load.Pause(seconds: 4))];
+
+        var report = Run(Shop(new() { Latency = 0.01, Capacity = 2.8 }, bursts) with { Limits = [new("shop", null, "rate", ">= 3.8/s")] });
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(30, true)]
+    [InlineData(1, false)]
+    public void Rate_UnevenTimesAndAWarmUpThatEndsJustBeforeAPause_Passes(double grace, bool aborts)
+    {
+        var shop = Shop(new() { Latency = 0.1, Jitter = 3 }, Rate(10, 3), Load.Pause(seconds: 3), Rate(10, 20));
+        shop = shop with { WarmUp = 2.7, Grace = grace, Limits = [new("shop", null, "rate", ">= 9.5/s", aborts)] };
+
+        Assert.All(Enumerable.Range(1, 10), seed => Assert.Equal(Verdict.Passed, Run(shop with { Seed = seed }).Verdict));
+    }
+
+    [Fact]
     public void Diagnosis_OnlyIterationsOfTheWarmUpAreSlow_FindsNoColdStart()
     {
         var users = Load.Users(2).For(seconds: 5);

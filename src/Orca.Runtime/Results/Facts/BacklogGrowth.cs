@@ -32,8 +32,11 @@ internal sealed class BacklogGrowth(
     private readonly long _arrivals = planned.ArrivalsStarted(work) + work.Dropped;
     private readonly long _timeouts = WorkRates.CountTimeouts(work.Errors);
 
-    // These were left at the end, and at each later moment, but nothing says that they are slow.
+    // These were left at the end, and until the grace period was over, but nothing says that they are slow.
     private readonly long _usualCut = (long)Math.Round(usualShareOfCut * (work.Edges?.OverdueCut ?? 0));
+
+    /// <summary>Gets how long after the end the arrivals were cut. Those that a pause left can have taken longer.</summary>
+    public TimeSpan Grace { get; init; }
 
     // The other arrivals that never finished count as the slowest.
     private long Lost => _timeouts + work.Dropped + (work.Edges?.OverdueCut ?? 0) - _usualCut;
@@ -68,8 +71,8 @@ internal sealed class BacklogGrowth(
         var delay = FindOwnDelay(distanceSpread);
         var surplus = Beginnings.Max(beginning => CountSurplus(beginning, delay));
 
-        // Arrivals are whole, so each pause can leave one more than expected, as the end can.
-        if (surplus <= Times.Periods.Count() || !Exceeds(surplus, Notable))
+        // Arrivals are whole, so each pause can leave one more than expected, as the end can. In small bursts, one is much.
+        if (!Exceeds(surplus, Notable) || (surplus <= Times.Periods.Count() && !Exceeds(surplus, Suspect)))
         {
             // On a saturated link or processor, later arrivals hold up the first ones too, whose times then explain anything.
             return Exceeds(left, MostLeft) ? FellBehind.Possibly : FellBehind.No;
@@ -86,7 +89,7 @@ internal sealed class BacklogGrowth(
         return Exceeds(surplus, Suspect) || Exceeds(left, ManyLeft) ? FellBehind.Possibly : FellBehind.No;
     }
 
-    private long CountLeft(long after) => _overdue.CountAbove(after) + _usualCut;
+    private long CountLeft(long after) => _overdue.CountAbove(after) + (after <= Grace.TotalNanoseconds ? _usualCut : 0);
 
     // One slow answer is no backlog.
     private bool Exceeds(double count, double share) => count > Math.Max(1, share * _arrivals);
