@@ -83,6 +83,28 @@ public sealed class TroublesExampleTests
         Assert.Contains(report.Reasons, reason => reason.Code == "user-time-missing");
     }
 
+    [Fact]
+    public void Starts_AFewFailBesideABusyDrone_FailNoRun()
+    {
+        Script shop = new("shop", [Load.RampUsers(0, 4).For(seconds: 2), Load.Users(4).For(seconds: 10)], [Home]) { LogsIn = true };
+        var target = new TargetKind { Latency = 0.3, Failing = "/login", FailsTo = 1.2 };
+
+        var report = new OracleRun(new([shop], target) { Drones = 2, Links = [Near, new(0.001, Trouble.NoCpu) { Delay = 0.4 }] }).Run();
+
+        Assert.Equal((Verdict.Passed, true), (report.Verdict, report.Sentence.IsWarning));
+    }
+
+    [Fact]
+    public void Stuck_OnADroneThatGotAnErrorJustBeforeItWasCutOff_IsUndecided()
+    {
+        var cutOff = new Link(0.001, Trouble.CutOff) { At = 2 };
+        var target = new TargetKind { Failing = "*", FailsEvery = 2 };
+
+        var report = Run(Load.Users(3).For(seconds: 10), new("shop", null, "errors", "< 60%"), target, Near, cutOff, Near);
+
+        Assert.Equal((Verdict.Invalid, "drone-lost"), (report.Verdict, Assert.Single(report.Reasons).Code));
+    }
+
     // Without a congestion clock, only the longer run has enough samples to show that the drone was behind.
     [Theory]
     [InlineData(0.4, 10, false, Verdict.Failed)]

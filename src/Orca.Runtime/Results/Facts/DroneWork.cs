@@ -53,13 +53,12 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
     public bool IsLost =>
         run.HasLost(member) && (!_newest.Header.Final || member.WasLostAtOnce || (member.BeforeLoss ?? _newest) != _newest);
 
+    /// <summary>Gets its work up to its loss, or null if it had reported none by then.</summary>
+    public Snapshot? UpToLoss => member.WasLostAtOnce ? null : member.BeforeLoss ?? _newest;
+
     /// <summary>Gets its work up to its loss, or all of it if it got error statuses afterwards: what the target answered counts.</summary>
-    public Snapshot? BeforeLoss => member switch
-    {
-        { WasLostAtOnce: true } => CountErrorStatuses(_newest) == 0 ? null : _newest,
-        { BeforeLoss: { } before } when CountErrorStatuses(before) == CountErrorStatuses(_newest) => before,
-        _ => _newest,
-    };
+    public Snapshot? BeforeLoss =>
+        (UpToLoss is { } before ? CountErrorStatuses(before) : 0) == CountErrorStatuses(_newest) ? UpToLoss : _newest;
 
     private IEnumerable<ScenarioMeasurement> Parts =>
         _newest.Scenarios.SelectMany(one => (ScenarioMeasurement[])[one.Measured, one.WarmUp]);

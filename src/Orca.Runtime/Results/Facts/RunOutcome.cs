@@ -136,8 +136,8 @@ internal sealed class RunOutcome(
     };
 
     /// <summary>Returns the run without the drones that never connected, and without what some others did after their loss.</summary>
-    public RunOutcome WithoutUnreachableAnd(List<DroneWork> lost) => Without(
-        Unreachable.Union(lost).ToDictionary(drone => drone.Member, drone => Unreachable.Contains(drone) ? null : drone.BeforeLoss));
+    public RunOutcome WithoutUnreachableAnd(List<DroneWork> lost, bool keepsErrors = true) => Without(Unreachable.Union(lost).ToDictionary(
+        drone => drone.Member, drone => Unreachable.Contains(drone) ? null : keepsErrors ? drone.BeforeLoss : drone.UpToLoss));
 
     /// <summary>Returns the run without what some members did after these snapshots, or, for null, at all.</summary>
     public RunOutcome Without(IReadOnlyDictionary<LedgerMember, Snapshot?> snapshots)

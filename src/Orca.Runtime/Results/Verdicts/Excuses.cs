@@ -39,9 +39,9 @@ internal sealed partial class Excuses(RunOutcome run)
         new(Excuse.OwnDelay, one => one.Result is { Unknown: false } && HoldsWithoutOwnDelay(one)),
 
         // Some drones had no network. Judged again without their work, the run doesn't have the violation, or another row excuses it.
-        // All work of a drone that never connected is left out, and that of a lost drone after its loss (unless it got error statuses).
+        // All work of a drone that never connected is left out, and that of a lost drone after its loss.
         new(Excuse.Unreachable, one => CanBeOf(run.Unreachable, one) && IsGoneIn(WithoutUnreachable, one)) { OnlyAtEnd = true },
-        new(Excuse.CutOff, one => CanBeOf(run.CutOff, one) && IsGoneIn(WithoutUnreachableOrCutOff, one)) { OnlyAtEnd = true },
+        new(Excuse.CutOff, one => CanBeOf(run.CutOff, one) && IsGoneIn(WithoutCutOffFor(one), one)) { OnlyAtEnd = true },
 
         // The drones were so far behind that responses may have waited inside them for good.
         new(Excuse.Swamped, one => WereSwamped(one) && CanBeUnanswered(one)) { OnlyAtEnd = true },
@@ -72,6 +72,8 @@ internal sealed partial class Excuses(RunOutcome run)
     private Judgement WithoutUnreachable => field ??= Without(lost: []);
 
     private Judgement WithoutUnreachableOrCutOff => field ??= Without(run.CutOff);
+
+    private Judgement WithoutErrorsOfCutOff => field ??= Without(run.CutOff, keepsErrors: false);
 
     public Violation AddTo(Violation violation) => AddTo(violation, Table);
 
@@ -298,7 +300,14 @@ internal sealed partial class Excuses(RunOutcome run)
         || !rest.Violations.Exists(again => (again.Rule, again.Scenario, again.Planned) == (one.Rule, one.Scenario, one.Planned)
             && again.Excuse is null or Excuse.CutOff);
 
-    private Judgement Without(List<DroneWork> lost) => new(ThresholdJudge.JudgeRest(run.WithoutUnreachableAnd(lost)));
+    // The error statuses that a lost drone got still count, but they explain no stuck user and no long time.
+    private Judgement WithoutCutOffFor(Violation one) => one.Rule == Rule.StuckUsers
+        || (one.Planned?.Statistic is { } statistic && (statistic.Kind == StatisticKind.Stuck || StatisticText.IsTime(statistic)))
+            ? WithoutErrorsOfCutOff
+            : WithoutUnreachableOrCutOff;
+
+    private Judgement Without(List<DroneWork> lost, bool keepsErrors = true) =>
+        new(ThresholdJudge.JudgeRest(run.WithoutUnreachableAnd(lost, keepsErrors)));
 
     private static bool Holds(Violation one, double value) => ThresholdJudge.Holds(one.Planned!.Operator, value, one.Result!.Limit);
 

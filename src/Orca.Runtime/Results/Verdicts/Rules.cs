@@ -60,20 +60,24 @@ internal sealed class Rules(RunOutcome run, int scenario)
             && _starts.Explain(TimeSpan.FromMilliseconds(unfinished * _work.ServiceOk.Mean / 1e6));
         var missingTime = FindMissingUserTime();
         var missingByStarts = missingTime > TimeSpan.Zero && _starts.Explain(missingTime);
+        var startsCostLoad = unfinishedByStarts || (missingByStarts && !AreFewIterationsMissing(slowdown: 0));
         return
         [
             (Rule.StuckUsers, AreTooManyStuck()),
             (Rule.IterationsFailed, run.Failed[scenario].AreTooMany(excused: 0)),
             (Rule.RequestsRejected, run.Failed[scenario].MostWereRejected),
             (Rule.RequestsFailedOnce, HaveRequestsFailedOnce()),
-            (Rule.StartsFailed, (_starts.TooFewStarted || unfinishedByStarts || missingByStarts) && !_starts.AreAllowed),
+            (Rule.StartsFailed, (_starts.TooFewStarted || startsCostLoad) && !_starts.AreAllowed),
             (Rule.MessagesStopped, HaveMessagesStopped()),
             (Rule.ArrivalsDropped, _load.Dropped > Limits.NotStarted * run.Judged.ArrivalsDue(_name)),
             (Rule.IterationsUnfinished, unfinished > 0 && !unfinishedByStarts),
             (Rule.NoneFinished, !run.EndedEarly && _work.Finished == 0 && _work.Interrupted + run.Totals.WarmUp[scenario].Interrupted > 0),
             (Rule.PollsUnfinished, !run.EndedEarly && run.Judged.PollsOf(scenario).Exists(polls => WasNeverDone(run, _name, polls))),
             (Rule.ArrivalsMissing, AreArrivalsMissing()),
-            (Rule.UserTimeMissing, missingTime > TimeSpan.Zero && !missingByStarts),
+
+            // A busy drone does fewer iterations, which mustn't make those of the missing time seem few.
+            (Rule.UserTimeMissing,
+                missingTime > TimeSpan.Zero && !missingByStarts && !AreFewIterationsMissing(run.Judged.GetSlowdown(scenario))),
             (Rule.LoadDelayed, run.Ending.Aborted is null && Limits.Delivered > 0 && WasLoadDelayed()),
         ];
     }
@@ -150,14 +154,14 @@ internal sealed class Rules(RunOutcome run, int scenario)
     }
 
     /// <summary>Returns how much more user time is missing than may be. Zero or less keeps the rule.</summary>
-    private TimeSpan FindMissingUserTime()
-    {
-        var missing = _load.UserTimePlanned - _load.UserTime;
-        var iterations = _work.Started - _load.ArrivalsStarted;
+    private TimeSpan FindMissingUserTime() => run.Ending.Aborted is not null
+        ? TimeSpan.Zero
+        : _load.UserTimePlanned - _load.UserTime - ((1 - Limits.Delivered) * _load.UserTimePlanned);
 
-        // A busy drone does fewer iterations, which mustn't make those of the missing time seem few.
-        var working = _load.UserTime * (1 - run.Judged.GetSlowdown(scenario));
-        var areFew = working > TimeSpan.Zero && iterations * (missing / working) < FewestUndelivered;
-        return run.Ending.Aborted is not null || areFew ? TimeSpan.Zero : missing - ((1 - Limits.Delivered) * _load.UserTimePlanned);
+    /// <summary>Returns whether the missing user time had few iterations, at the pace that users have without a slowdown.</summary>
+    private bool AreFewIterationsMissing(double slowdown)
+    {
+        var (missing, working) = (_load.UserTimePlanned - _load.UserTime, _load.UserTime * (1 - slowdown));
+        return working > TimeSpan.Zero && (_work.Started - _load.ArrivalsStarted) * (missing / working) < FewestUndelivered;
     }
 }
