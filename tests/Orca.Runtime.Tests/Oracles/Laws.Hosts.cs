@@ -119,7 +119,10 @@ internal sealed partial class Laws
             var bad = run.Networks.Select(network => network.Log.Count(trip => trip.Status != 200 || trip.Ended - trip.Sent > 2)).ToList();
             var named = finding.Drones.Sum(drone => bad[drone[1] - '0']);
             var hasTrouble = Trouble != Trouble.None && finding.Drones.Contains($"d{Troubled}");
-            Expect(hasTrouble || (named > 0 && named >= 0.9 * bad.Sum()) || _case.Links.Any(link => link.ConnectsAt > 0),
+
+            // A periodic fault of the target can hit mostly one of the drones without trouble.
+            var ofTarget = bad.Sum() - (Trouble == Trouble.None ? 0 : bad[Troubled]);
+            Expect(hasTrouble || (named > 0 && named >= 0.9 * ofTarget) || _case.Links.Any(link => link.ConnectsAt > 0),
                 16, "A drone is blamed without cause", $"{finding.Text}");
         }
     }

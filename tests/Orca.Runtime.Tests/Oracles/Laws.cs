@@ -254,11 +254,12 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
         }
 
         var all = _reference.Finished.Concat(_reference.CarriedOver).ToList();
-        var uncovered = all.Count(
-            visit => Reference.FailuresOf(visit).Any(deed => _reference.IsMeasured(deed.Ended) && !_reference.IsCovered(visit, deed)));
-        var isTooMany = uncovered > 0.01 * all.Count;
+        var ofVisits = all.ConvertAll(
+            visit => Reference.FailuresOf(visit).Where(deed => _reference.IsMeasured(deed.Ended) && !_reference.IsCovered(visit, deed)));
+        var isTooMany = ofVisits.Count(failures => failures.Any()) > 0.01 * all.Count;
+        var uncovered = all.Zip(ofVisits).Count(one => one.Second.Any(deed => !Reference.IsHidden(one.First, deed)));
         var fault = _case.WarmUp > 0 && _case.Limits.IsEmpty ? "Failures after the warm-up pass" : "Something else excuses failures";
-        Expect(!isTooMany || report.Verdict != Verdict.Passed, _case.WarmUp > 0 && _case.Limits.IsEmpty
+        Expect(uncovered <= 0.01 * all.Count || report.Verdict != Verdict.Passed, _case.WarmUp > 0 && _case.Limits.IsEmpty
             ? 1
             : 5, fault, $"{uncovered} of {all.Count}. {Sentence}");
 

@@ -40,6 +40,10 @@ public sealed class OracleTests
     [InlineData(7979128)] // One drone's requests fail quickly.
     [InlineData(8162373)] // A branch fails, and the other one is canceled.
     [InlineData(8167046)] // A threshold ends the run before a drone runs out of files.
+    [InlineData(9001100)] // One drone is behind a firewall, and every seventh request fails, mostly on another.
+    [InlineData(9003904)] // A backlog begins in the warm-up, a second before a pause.
+    [InlineData(9005198)] // A threshold ends the run before the drones give up.
+    [InlineData(9015364)] // Two branches throw for a 404 at once.
     [Trait("Duration", "Slow")]
     public void Seed_OfARareCase_BreaksNoLaw(int seed) => Assert.Empty(Check(Draw(seed), seed));
 

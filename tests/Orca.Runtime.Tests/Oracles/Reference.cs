@@ -97,6 +97,10 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public static IEnumerable<Deed> FailuresBeforeCut(Visit visit) =>
         FailuresOf(visit).Where(deed => deed.Thrown is null || (deed.Status >= 500 && HasFailed(visit, deed)));
 
+    /// <summary>Returns whether a branch threw for a status below 500 outside steps, and another's exception was passed on.</summary>
+    public static bool IsHidden(Visit visit, Deed failure) =>
+        failure is { Status: > 0 and < 500, Step: null, Thrown: { } thrown } && thrown != visit.Thrown;
+
     /// <summary>Returns whether an iteration failed after the warm-up.</summary>
     public bool FailedInMeasuredTime(Visit visit) =>
         visit.Thrown is not null ? IsMeasured(visit.Ended) : FailuresOf(visit).Any(deed => IsMeasured(deed.Ended));

@@ -14,8 +14,10 @@ internal static class Relations
     /// <summary>Law 19: a second trouble of the generator never turns invalid into failed or passed.</summary>
     public static Violation? OneTroubleLess(Case run, RunReport report)
     {
-        // A threshold can end the run before a late drone has missed anything, or another has run out of files.
-        var endedFirst = run.Links.Any(link => link.Trouble is Trouble.Late or Trouble.NoFiles && link.At >= report.RunTime.TotalSeconds);
+        // A threshold can end the run before a late drone has missed anything, a drone has run out of files, or all have given up.
+        var end = report.RunTime.TotalSeconds;
+        var endedFirst = run.DronesGiveUpAt > end
+            || run.Links.Any(link => link.Trouble is Trouble.Late or Trouble.NoFiles && link.At >= end);
         if (!run.HasHardTroubles || report.Verdict == Verdict.Invalid || endedFirst)
         {
             return null;
