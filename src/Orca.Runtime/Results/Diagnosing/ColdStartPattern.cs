@@ -43,7 +43,7 @@ internal static class ColdStartPattern
             || 5 * course.Farthest > peak - usual;
 
         // A warm-up doesn't help if the load was higher at first, or if the rest is too slow as well.
-        if (!isOnlyStart || mayBeOwn || WasHigher(one => one.ArrivalsAsked) || WasHigher(one => one.UsersAsked)
+        if (!isOnlyStart || mayBeOwn || WasLoadHigher(moments, later)
             || report.Thresholds.Any(threshold => threshold is { Passed: false, Unit: "ms" } && threshold.Limit <= usual))
         {
             return null;
@@ -61,8 +61,13 @@ internal static class ColdStartPattern
             From = begin.From,
             To = to,
         };
+    }
+
+    private static bool WasLoadHigher(List<Moment> first, List<Moment> later)
+    {
+        return WasHigher(one => one.ArrivalsAsked) || WasHigher(one => one.UsersAsked);
 
         bool WasHigher(Func<IntervalFigures, double> load) =>
-            moments.Average(moment => load(moment.Interval.Total)) > 1.3 * later.Average(moment => load(moment.Interval.Total));
+            first.Average(moment => load(moment.Interval.Total)) > 1.3 * later.Average(moment => load(moment.Interval.Total));
     }
 }
