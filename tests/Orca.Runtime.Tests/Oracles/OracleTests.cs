@@ -44,6 +44,7 @@ public sealed class OracleTests
     [InlineData(9003904)] // A backlog begins in the warm-up, a second before a pause.
     [InlineData(9005198)] // A threshold ends the run before the drones give up.
     [InlineData(9015364)] // Two branches throw for a 404 at once.
+    [InlineData(9614547)] // A change of the load gives users to drones without unique rows.
     [Trait("Duration", "Slow")]
     public void Seed_OfARareCase_BreaksNoLaw(int seed) => Assert.Empty(Check(Draw(seed), seed));
 

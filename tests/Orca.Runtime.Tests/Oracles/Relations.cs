@@ -65,7 +65,10 @@ internal static class Relations
         // A run ends if nothing reaches its target. With a healthy scenario it goes on, and sees the target come back.
         var missedTheReturn = report.RunTime.TotalSeconds < run.Scripts.Max(script => script.End)
             && run.Target is { DeadFrom: 0, DeadTo: < 1e6 };
-        return report.Totals is { Started: 0, FailedAfterWarmUp: 0 } || missedTheReturn
+
+        // Unique rows are dealt by the planned load, so a scenario can bring some to a drone that only a change gives users.
+        var getsOtherRows = run is { Drones: > 1, Changes.IsEmpty: false } && run.Scripts.Any(script => script.Feed is { IsUnique: true });
+        return report.Totals is { Started: 0, FailedAfterWarmUp: 0 } || missedTheReturn || getsOtherRows
             ? null
             : StillFails(report, run with { Scripts = [.. run.Scripts, healthy] }, 5, "A healthy scenario hides one that failed");
     }
