@@ -1,4 +1,4 @@
-# Releases Orca's packages and its image when you push a tag such as v2.8.0.
+# Releases Orca's packages and its image when you push a tag such as v3.0.0.
 # Set these in the repository: the variables NUGET_FEED, IMAGE_REGISTRY, IMAGE_NAME, and IMAGE_USER, and the secrets NUGET_KEY and IMAGE_PASSWORD.
 # If a release fails halfway, run its failed jobs again. The feed keeps the packages that it has, so changed code needs a new version.
 # If its tests fail, delete the tag. Otherwise, the next release takes it for the last one, and skips what it should have shown.

@@ -59,7 +59,7 @@ public sealed class OrcaSwarmTests : IDisposable
         Folder.Write(
             "Shop.LoadTests/Shop.LoadTests.csproj",
             """
-            <Project Sdk="Orca.Sdk/2.8.0">
+            <Project Sdk="Orca.Sdk/3.0.0">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>

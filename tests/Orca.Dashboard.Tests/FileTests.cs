@@ -75,7 +75,7 @@ public sealed class FileTests : HostedDashboard
 
         Write("two.http", $"{Request}\n###\nGET http://localhost:1/");
         Write("broken.http", $"{Request}\nno header");
-        Write("load.cs", "#!/usr/bin/env dotnet\r\n#:sdk Orca.Sdk@2.8.0\r\n");
+        Write("load.cs", "#!/usr/bin/env dotnet\r\n#:sdk Orca.Sdk@3.0.0\r\n");
         Write("Program.cs", "// Orca.Sdk");
         if (OperatingSystem.IsWindows())
         {

@@ -19,7 +19,7 @@ public sealed class BadInputTests : IDisposable
         _folder.Write("bad.json", "{\n  \"scenarios\": {\n    \"a\": { \"lod\": [] }\n  }\n}\n");
         _folder.Write("named.json", Plan.Replace("\"scenarios\"", "\"package\": \"Acme.Missing\", \"scenarios\"", StringComparison.Ordinal));
         _folder.Write("notes.txt", "not a plan");
-        _folder.Write("load.cs", "#:sdk Orca.Sdk@2.8.0");
+        _folder.Write("load.cs", "#:sdk Orca.Sdk@3.0.0");
         _folder.Write("other.cs", "// This program has no SDK.");
         _folder.Write("report/report.json", "{ \"schema\": \"orca.report/9\" }");
         Directory.CreateDirectory(_folder.At("empty"));

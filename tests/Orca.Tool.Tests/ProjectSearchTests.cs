@@ -28,7 +28,7 @@ public sealed class ProjectSearchTests : IDisposable
     [Fact]
     public void Read_AProjectWithTheSdk_IsAProgramUnlessItHasAPlan()
     {
-        var project = _folder.Write("Acme.csproj", "<Project Sdk=\"Orca.Sdk/2.8.0\" />");
+        var project = _folder.Write("Acme.csproj", "<Project Sdk=\"Orca.Sdk/3.0.0\" />");
 
         Assert.Equal(new RunSource(RunSourceKind.Program, project), Read());
 

@@ -11,7 +11,7 @@ public sealed class ProjectInputsTests : IDisposable
     public ProjectInputsTests()
     {
         _program = _folder.Write("tests/load/load.cs", """
-            #:sdk Orca.Sdk@2.8.0
+            #:sdk Orca.Sdk@3.0.0
             #:project ../../src/Client
             #:include ../helpers/*.cs
             Run();

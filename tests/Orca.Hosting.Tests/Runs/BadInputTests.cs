@@ -86,7 +86,7 @@ public sealed class BadInputTests : IDisposable
     {
         _shop.Add(TestPackage.WithTest("Acme.Newer").Contract(contract).File("orca.json", PlanText.Of("Acme.Newer")));
 
-        await AssertBadInputAsync(options => options.Package = "Acme.Newer", "Acme.Newer 1.0.0 is built against Orca.Abstractions", contract, "but this Orca has 2.8.0", "Update Orca");
+        await AssertBadInputAsync(options => options.Package = "Acme.Newer", "Acme.Newer 1.0.0 is built against Orca.Abstractions", contract, "but this Orca has 3.0.0", "Update Orca");
     }
 
     [Fact]

@@ -1,5 +1,5 @@
-#:sdk Orca.Sdk@2.8.0
-#:package Orca.Blazor@2.8.0
+#:sdk Orca.Sdk@3.0.0
+#:package Orca.Blazor@3.0.0
 
 var test = LoadTest.Create(args);
 var twenty = Load.Iterations(20, users: 20).For(minutes: 5);

@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package AWSSDK.S3@4.1.2
 #:package Azure.Storage.Blobs@12.30.1
 #:package Elastic.Clients.Elasticsearch@9.5.3

@@ -1,5 +1,5 @@
 #:sdk Aspire.AppHost.Sdk@13.6.5
-#:package Orca.Aspire@2.8.0
+#:package Orca.Aspire@3.0.0
 #:property NoWarn=NU1603;ASPIRE010
 
 // Runs the project in the folder 'project', on a swarm if the configuration has a connection string for Redis.

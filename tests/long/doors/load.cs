@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Microsoft.Data.Sqlite@10.0.15
 #:property PackageId=Acme.File
 #:property NoWarn=CA2266

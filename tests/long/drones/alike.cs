@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Microsoft.Data.SqlClient@7.1.2
 #:package Microsoft.Extensions.Logging.Abstractions@11.0.0
 #:property UseSystemResourceKeys=false

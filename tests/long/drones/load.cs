@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Humanizer.Core@2.14.1
 #:project Acme.Client
 // For tests/long/drones/run: each request shows the target that the package, the project, and the data have arrived.

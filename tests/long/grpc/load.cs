@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Grpc.Net.Client@2.85.0
 using System.Text;
 using Grpc.Core;

@@ -1,5 +1,5 @@
-#:sdk Orca.Sdk@2.8.0
-#:package Orca.Pages@2.8.0
+#:sdk Orca.Sdk@3.0.0
+#:package Orca.Pages@3.0.0
 // The same cases as in script.js, translated by docs/reference/k6.md.
 using System.Net;
 using System.Runtime.CompilerServices;

@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 using System.Net.Http.Json;
 using System.Text.Json;
 

@@ -1,5 +1,5 @@
-#:sdk Orca.Sdk@2.8.0
-#:package Orca.Blazor@2.8.0
+#:sdk Orca.Sdk@3.0.0
+#:package Orca.Blazor@3.0.0
 
 // Each iteration opens a circuit, and closes it.
 var test = LoadTest.Create(args).Scenario("prices", Load.Users(4).For(minutes: 1), async (user, ct) =>

@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 using System.Text.RegularExpressions;
 
 // The jobs that tests/long/network/run runs against Django's admin. Each drone has the password as a secret.

@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Microsoft.AspNet.WebApi.Client@6.0.0
 
 // This package has a PostAsJsonAsync in System.Net.Http.

@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package MQTTnet@5.2.0.1603
 #:package RabbitMQ.Client@7.2.2
 // docs/guide/queues.md shows the sender and the first two consumers.

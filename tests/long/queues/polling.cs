@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package StackExchange.Redis@3.4.35
 // docs/guide/queues.md shows the consumer.
 using StackExchange.Redis;

@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Grpc.Net.Client@2.83.0
 using System.Net;
 using System.Net.Http.Json;

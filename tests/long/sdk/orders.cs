@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Npgsql.EntityFrameworkCore.PostgreSQL@10.0.3
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;

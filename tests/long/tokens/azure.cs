@@ -1,4 +1,4 @@
-#:sdk Orca.Sdk@2.8.0
+#:sdk Orca.Sdk@3.0.0
 #:package Azure.Identity@1.17.1
 
 var credential = new Azure.Identity.DefaultAzureCredential();

@@ -1,5 +1,5 @@
-#:sdk Orca.Sdk@2.8.0
-#:package Orca.Pages@2.8.0
+#:sdk Orca.Sdk@3.0.0
+#:package Orca.Pages@3.0.0
 using System.Text.Json;
 using System.Web;
 

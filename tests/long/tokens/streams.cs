@@ -1,5 +1,5 @@
-#:sdk Orca.Sdk@2.8.0
-#:package Orca.SignalR@2.8.0
+#:sdk Orca.Sdk@3.0.0
+#:package Orca.SignalR@3.0.0
 #:package Grpc.HealthCheck@2.85.0
 #:package Grpc.Net.Client@2.85.0
 using Grpc.Health.V1;

@@ -1,5 +1,5 @@
-#:sdk Orca.Sdk@2.8.0
-#:package Orca.Pages@2.8.0
+#:sdk Orca.Sdk@3.0.0
+#:package Orca.Pages@3.0.0
 
 var test = LoadTest.Create(args);
 var users = DataFeed.Unique(test.Data("users.csv").ReadCsv(row => (Name: row["name"], Password: row["password"])));
