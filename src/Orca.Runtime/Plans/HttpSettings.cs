@@ -42,8 +42,8 @@ public sealed record HttpSettings
     /// <summary>Gets whether Orca waits for sockets itself on Linux, and runs users on the threads that wait. Otherwise, .NET's thread pool does both. Default: yes.</summary>
     public bool Reactor { get; init; } = true;
 
-    /// <summary>Gets whether a new connection may resume the TLS session of an earlier one, also of another user. Default: yes.</summary>
-    public bool TlsResumption { get; init; } = true;
+    /// <summary>Gets whether a new connection may resume the TLS session of an earlier one, also of another user. Default: no.</summary>
+    public bool TlsResumption { get; init; }
 
     /// <summary>Gets whether to follow redirects. Default: yes.</summary>
     public bool Redirects { get; init; } = true;

@@ -52,6 +52,36 @@ public class NginxTests
         Assert.Equal(["GET /chat"], usual.Streams.Keys);
     }
 
+    [Fact]
+    public async Task Tls_NewVisitors_ResumeSessionsOnlyIfThePlanSaysSo()
+    {
+        using var data = new TempFolder();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        data.Write("me.pem", $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+        await using var nginx = await NginxServer.StartAsync(
+            $"ssl_certificate {data.Path}/me.pem; ssl_certificate_key {data.Path}/me.pem; return 200 ok;",
+            "ssl",
+            "$uri $ssl_session_reused");
+
+        // .NET keeps sessions only for a host name.
+        var address = new Uri($"https://localhost:{nginx.Port}/");
+        var http = new HttpSettings
+        {
+            Connections = ConnectionMode.PerIteration,
+            Trust = HttpSettings.TrustAny,
+            Resolve = [$"localhost:{nginx.Port}:127.0.0.1"],
+        };
+
+        await RunAsync(address, (user, ct) => user.Http.GetAsync("/chosen", ct), http with { TlsResumption = true }, iterations: 20);
+        await RunAsync(address, (user, ct) => user.Http.GetAsync("/default", ct), http, iterations: 20, users: 4);
+
+        var log = await nginx.StopAsync();
+        Assert.Contains("/chosen r", log);
+        Assert.Equal(Enumerable.Repeat("/default .", 20), log.Where(line => line.StartsWith("/default", StringComparison.Ordinal)));
+    }
+
     [Theory]
     [InlineData("GET", "1.1", ConnectionMode.PerUser)]
     [InlineData("GET", "1.1", ConnectionMode.Shared)]
