@@ -141,6 +141,20 @@ public sealed class RequestDataTests : IDisposable
         Assert.All(files, file => Assert.DoesNotContain("S3cret", File.ReadAllText(file)));
     }
 
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Run_LoginsUnderARate_AllAccountsWork()
+    {
+        string[] accounts = [.. Enumerable.Range(0, 10).Select(number => $"user{number}")];
+        _folder.Write("users.csv", string.Join('\n', accounts.Prepend("user")));
+        _folder.Write("login.http", "POST /login/{{user}}");
+        _folder.Write("a.http", "GET /orders/{{user}}");
+
+        await RunAsync("--login login.http --data users.csv --rate 10 --for 2s", request => Task.FromResult($"{request.Path}"));
+
+        Assert.All(accounts, account => Assert.Contains($"/orders/{account}", _seen));
+    }
+
     private async Task RunAsync(string options, Func<HttpRequest, Task<string>> describe)
     {
         await using var server = await ScriptedServer.StartAsync(async context => _seen.Enqueue(await describe(context.Request)));

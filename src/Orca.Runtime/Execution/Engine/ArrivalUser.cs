@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 using Orca.Measurement;
@@ -10,8 +11,10 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
     public override long Number => id;
 
     // Which user an arrival gets must not change what the target sees.
-    public override bool KeepsCookies =>
-        Load.Scenario.Http.NamedCookies is null ? Load.StartsUsers || (IsKnown && Load.HasCode) : base.KeepsCookies;
+    public override bool KeepsCookies => Load.Scenario.Http.NamedCookies is null ? HasIdentity : base.KeepsCookies;
+
+    /// <summary>Gets whether the target can tell this user from the others, so that it must not get more than its share of work.</summary>
+    public bool TakesTurns => HasIdentity || KeepsCookies || Load.Scenario.Http.Auth?.Accounts is not null;
 
     /// <summary>Gets or sets the next user in the list of idle ones. Only <see cref="ArrivalUsers"/> sets it.</summary>
     public ArrivalUser? NextIdle { get; set; }
@@ -30,6 +33,8 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
     protected override long IterationDue => Due;
 
     protected override bool MustLeave => Arrival < 0 && base.MustLeave;
+
+    private bool HasIdentity => Load.StartsUsers || (IsKnown && Load.HasCode);
 
     public override void LateRequestEnded(int endpoint, MeasuredPart part, MeasuredPart ofIteration, long end) =>
         CountBacklog(Counted.Endpoint, endpoint, part, ofIteration, end, amount: 1);
@@ -76,10 +81,12 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
 }
 
 /// <summary>The users that open load has created on this drone, and those of them that are idle.</summary>
+/// <remarks>Users that take turns wait in a queue. The others are on a stack, which reuses a few users and their connections.</remarks>
 internal sealed class ArrivalUsers
 {
     private readonly Lock _lock = new();
     private readonly List<ArrivalUser> _all = [];
+    private readonly ConcurrentQueue<ArrivalUser> _inTurn = new();
     private ArrivalUser? _idle;
 
     /// <summary>Gets a copy of the list of all users.</summary>
@@ -117,6 +124,12 @@ internal sealed class ArrivalUsers
     /// <summary>Makes a user available for arrivals. Thread-safe.</summary>
     public void PushIdle(ArrivalUser user)
     {
+        if (user.TakesTurns)
+        {
+            _inTurn.Enqueue(user);
+            return;
+        }
+
         var first = Volatile.Read(ref _idle);
         while (true)
         {
@@ -131,7 +144,8 @@ internal sealed class ArrivalUsers
         }
     }
 
-    /// <summary>Takes the user that became idle last, or null. Only the dispatcher calls this, so the first user can't leave and return meanwhile.</summary>
+    /// <summary>Takes an idle user, or null. The stack comes first, because a user can get its state in its first iteration.</summary>
+    /// <remarks>Only the dispatcher calls this, so the first user can't leave and return meanwhile.</remarks>
     public ArrivalUser? PopIdle()
     {
         var first = Volatile.Read(ref _idle);
@@ -147,6 +161,6 @@ internal sealed class ArrivalUsers
             first = found;
         }
 
-        return null;
+        return _inTurn.TryDequeue(out var next) ? next : null;
     }
 }

@@ -28,6 +28,31 @@ public sealed class OpenLoadTests
         Assert.True(engine.Engine.Completion.IsCompletedSuccessfully);
     }
 
+    [Theory]
+    [InlineData("start", 10)]
+    [InlineData("state", 10)]
+    [InlineData("id", 10)]
+    [InlineData("nothing", 1)]
+    public async Task Rate_IdleUsers_TakeTurnsUnlessTheyAreStateless(string identity, int working)
+    {
+        List<VirtualUser> users = [];
+        ILoadTest test = identity == "start" ? new FakeLoadTest { Run = (user, _) => Visit(user) } : new WithoutStart(Visit);
+        await using var engine = new DrivenEngine(test, Rate(2, 10));
+        await engine.StartedAsync();
+
+        engine.Advance(11);
+
+        Assert.Equal(Enumerable.Repeat(20 / working, working), users.CountBy(user => user).Select(user => user.Value));
+
+        ValueTask Visit(VirtualUser user)
+        {
+            users.Add(user);
+            user.State = identity == "state" ? "cart" : null;
+            _ = identity == "id" ? user.Id : 0;
+            return default;
+        }
+    }
+
     [Fact]
     public async Task Start_InTheFuture_RunsNothingBefore()
     {
@@ -78,14 +103,19 @@ public sealed class OpenLoadTests
     [Fact]
     public async Task Arrival_SeveralIdleUsers_TakesTheLastThatBecameIdle()
     {
-        var ids = new List<long>();
-        var test = new FakeLoadTest { Run = (user, _) => { ids.Add(user.Id); return user.ThinkAsync(TimeSpan.FromMilliseconds(user.Iteration == 0 ? 25 : 1)); } };
-        await using var engine = await new DrivenEngine(test, new Setting { MaxUsers = 2 }, Rate(100, 0.05) with { Users = 0 }).StartedAsync();
+        List<VirtualUser> users = [];
+        var test = new WithoutStart(user =>
+        {
+            users.Add(user);
+            return user.ThinkAsync(TimeSpan.FromMilliseconds(user.Iteration == 0 ? 25 : 1));
+        });
+        var stage = Rate(100, 0.05) with { Users = 0 };
+        await using var engine = await new DrivenEngine(test, new Setting { MaxUsers = 2 }, stage).StartedAsync();
 
         engine.Advance(1);
 
         // The first user is busy for 25 ms, so the second one runs the next two. Then the first one became idle last.
-        Assert.Equal([0, 1, 1, 0, 0], ids);
+        Assert.Equal([0, 1, 1, 0, 0], users.Select(user => user.Id));
     }
 
     [Fact]
@@ -285,4 +315,9 @@ public sealed class OpenLoadTests
     {
         Run = (user, _) => now() is { TotalSeconds: >= 5 and < 6 } at ? user.ThinkAsync(TimeSpan.FromSeconds(6) - at) : default,
     };
+
+    private sealed class WithoutStart(Func<VirtualUser, ValueTask> run) : ILoadTest
+    {
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => run(user);
+    }
 }
