@@ -13,7 +13,7 @@ public abstract class PageMeter
     public abstract bool LoadsAssets { get; }
 
     /// <summary>Gets the plan's <c>http.libraries</c>.</summary>
-    public virtual bool UsesLibraries => false;
+    public virtual bool UsesLibraries => true;
 
     /// <summary>Gets whether requests pass through handlers or a transport of the test.</summary>
     public abstract bool HasHandlers { get; }
@@ -63,13 +63,6 @@ public abstract class PageMeter
     /// <summary>Counts that a page has interactive parts, for which the test has opened no circuit.</summary>
     /// <param name="address">The page's address.</param>
     public virtual void LeftCircuit(Uri address)
-    {
-    }
-
-    /// <summary>Warns that a page's library would have sent something else than the test.</summary>
-    /// <param name="kind">A fixed text, such as the library's name. The report has one sentence for each.</param>
-    /// <param name="describe">Returns that sentence, or null if nothing differs. It isn't called once the run has one.</param>
-    public virtual void SkippedLibrary(string kind, Func<string?> describe)
     {
     }
 

@@ -222,7 +222,7 @@ public sealed partial class WebPage
         Navigation Enter((PageTree Tree, IElement Form) found) => ActionsOn(found.Tree).Enter(found.Form);
     }
 
-    private Actions ActionsOn(PageTree tree) => new(tree, _tab.Input, Libraries.Of(_user));
+    private Actions ActionsOn(PageTree tree) => new(tree, _tab.Input, _user.PageMeter.UsesLibraries);
 
     /// <summary>Searches this page, unless only one that was shown before a refresh has what is wanted.</summary>
     private Finder FindInPassed(Func<Finder, bool> has)

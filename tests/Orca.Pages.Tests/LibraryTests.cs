@@ -58,11 +58,11 @@ public sealed class LibraryTests
     [InlineData("<a href=/a data-method=get>Go</a>", "GET /a")]
     [InlineData("<a href=/a data-turbo-method=delete data-turbo=false>Go</a>", "GET /a")]
     [InlineData("<form onsubmit='if (bad()) { return false; }'><button>Go</button></form>", "GET /?")]
-    public async Task Click_ThatWorksWithoutItsScript_IsSentAsANavigation(string html, string request)
+    public async Task Click_ThatWorksWithoutItsScript_IsANavigationWithoutLibraries(string html, string request)
     {
         await using var site = await Site.StartAsync(context => context.Response.WriteAsync(html));
 
-        await site.VisitAsync((page, ct) => page.ClickAsync("Go", ct));
+        await site.VisitAsync((page, ct) => page.ClickAsync("Go", ct), usesLibraries: false);
 
         var last = site.Log.Last();
         Assert.Equal((2, request, "navigate"), (site.Log.Count, $"{last.Method} {last.Target}", $"{last.Headers["Sec-Fetch-Mode"]}"));

@@ -66,7 +66,7 @@ internal sealed class Site(WebApplication app) : IAsyncDisposable
             .RunAsync(TestContext.Current.CancellationToken);
 
     /// <summary>Runs one iteration on the first page, and throws what it throws.</summary>
-    public async Task<LoadTestResult> VisitAsync(Func<WebPage, CancellationToken, Task> act, bool usesLibraries = false)
+    public async Task<LoadTestResult> VisitAsync(Func<WebPage, CancellationToken, Task> act, bool usesLibraries = true)
     {
         Task? visit = null;
         var result = await RunAsync((user, ct) => visit = OpenAsync(user, ct), http: new() { Libraries = usesLibraries });

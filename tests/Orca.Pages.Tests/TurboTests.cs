@@ -49,7 +49,7 @@ public sealed class TurboTests
             ("GET /b", "<turbo-frame id=b>Rows <turbo-frame id=e src=/e loading=lazy></turbo-frame></turbo-frame>"),
             ("GET /d", "<turbo-frame id=d>Tea</turbo-frame>"));
 
-        var result = await site.VisitAsync(usesLibraries: true, act: (page, _) =>
+        var result = await site.VisitAsync((page, _) =>
         {
             Assert.Equal("Cart Tea Rows", page.EnsureRedirect().Text);
             return Task.CompletedTask;
@@ -69,7 +69,7 @@ public sealed class TurboTests
     {
         await using var site = await Site.StartAsync(("GET /", "<turbo-frame id=a src=/a></turbo-frame>"), ("GET /a", response!));
 
-        var result = await site.RunAsync((user, ct) => user.OpenPageAsync("/", ct), http: new() { Libraries = true });
+        var result = await site.RunAsync((user, ct) => user.OpenPageAsync("/", ct));
 
         Assert.Equal(1, result.Report!.Totals.Failed);
         Assert.Contains(message, result.Report.Sentence.Text);
@@ -82,7 +82,7 @@ public sealed class TurboTests
         await using var site = await Site.StartAsync(("GET /", Script + Form), ("POST /", Form + "<p class=errorlist>Too short"));
 
         var error = await Assert.ThrowsAsync<FormRefusedException>(
-            () => site.VisitAsync((page, ct) => page.ClickAsync("Go", ct), usesLibraries: true));
+            () => site.VisitAsync((page, ct) => page.ClickAsync("Go", ct)));
 
         Assert.Contains("'Too short'", error.Message);
     }

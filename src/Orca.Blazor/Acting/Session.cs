@@ -170,7 +170,7 @@ internal sealed class Session
         }
 
         // A fragment alone belongs to the base address, so it leads away from any other page.
-        var actions = new Actions(view.Page.Tree, view.Input, Libraries.Of(_user));
+        var actions = new Actions(view.Page.Tree, view.Input, _user.PageMeter.UsesLibraries);
         var navigation = (next.Name, href) switch
         {
             ("form", _) => actions.Enter(element),

@@ -5,7 +5,7 @@ using Orca.Pages.Html;
 namespace Orca.Pages.Forms;
 
 /// <summary>Works out the request that a browser sends for an action on a page. It sends nothing.</summary>
-internal sealed partial class Actions(PageTree tree, FormInput input, Libraries libraries = default)
+internal sealed partial class Actions(PageTree tree, FormInput input, bool usesLibraries = true)
 {
     private PageSource Page => tree.Source;
 
@@ -21,13 +21,16 @@ internal sealed partial class Actions(PageTree tree, FormInput input, Libraries 
         var asksNothing = !tree.Controls.Exists(control => control.IsField) && tree.Controls.Count(control => control.IsButton) <= 1;
         var hasMessage = tree.Controls.Exists(
             control => control.Name is "code" or "id_token" or "error" or "response_type" or "SAMLRequest" or "SAMLResponse" or "wresult");
-        return asksNothing && hasMessage ? new Actions(tree, new()).Submit(form, button: null) with { IsAutomatic = true } : null;
+
+        // No library hears of a script's call of submit().
+        var actions = new Actions(tree, new(), usesLibraries: false);
+        return asksNothing && hasMessage ? actions.Submit(form, button: null) with { IsAutomatic = true } : null;
     }
 
     /// <summary>Returns the request of a link or a button, or null for a reset button or a link to a place on the page.</summary>
     public Navigation? Click(IElement element, string text)
     {
-        if (libraries.Request(new(tree, input, element, Quotes.Of(text))) is { } scripted)
+        if (Libraries.Request(new(tree, input, element, Quotes.Of(text)) { UsesLibraries = usesLibraries }) is { } scripted)
         {
             return scripted;
         }
@@ -76,7 +79,7 @@ internal sealed partial class Actions(PageTree tree, FormInput input, Libraries 
             throw new PageException($"The form's first button is disabled on {Page.Place}. Use ClickAsync with another one.");
         }
 
-        return libraries.Request(new(tree, input, button?.Element ?? form, "The form"))
+        return Libraries.Request(new(tree, input, button?.Element ?? form, "The form") { UsesLibraries = usesLibraries })
             ?? (form.LocalName == "form" ? Submit(form, button) : throw NeedsScript("The field"));
     }
 

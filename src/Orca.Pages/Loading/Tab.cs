@@ -135,14 +135,8 @@ internal sealed partial class Tab(VirtualUser user)
 
     private async Task LoadFramesAsync(CancellationToken ct)
     {
-        if (!Page.Outline.HasWaitingFrame)
+        if (!Page.Outline.HasWaitingFrame || !user.PageMeter.UsesLibraries)
         {
-            return;
-        }
-
-        if (Libraries.Of(user) is { AreUsed: false } libraries)
-        {
-            libraries.SkipFrames(Page);
             return;
         }
 

@@ -37,7 +37,6 @@ internal sealed record PageMeasurement : IMeasured<PageMeasurement>
         .Text(7, static pages => ref pages.CircuitPage)
         .Parts(8, static pages => pages.Watched)
         .Parts(9, static pages => pages.NamedSteps)
-        .Parts(10, static pages => pages.SkippedLibraries)
         .Parts(11, static pages => pages.BlockedForms);
 
     /// <summary>The assets that answered 4xx, by address, with the status as the sample.</summary>
@@ -48,9 +47,6 @@ internal sealed record PageMeasurement : IMeasured<PageMeasurement>
 
     /// <summary>The steps in thresholds that Orca named after their request. Drones before 2.5 send none.</summary>
     public Dictionary<string, ErrorCount> NamedSteps { get; init; } = new(StringComparer.Ordinal);
-
-    /// <summary>Where a page's library would have sent something else, by kind, with a sentence as the sample.</summary>
-    public Dictionary<string, ErrorCount> SkippedLibraries { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>Where a browser wouldn't have submitted a form, by cause, with a sentence as the sample.</summary>
     public Dictionary<string, ErrorCount> BlockedForms { get; init; } = new(StringComparer.Ordinal);

@@ -172,23 +172,15 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
-    public bool HasPageDifference(string kind)
-    {
-        lock (_lock)
-        {
-            return _pageDifferences.Contains(kind);
-        }
-    }
-
     /// <summary>Keeps the first sentence about each kind of difference from a browser.</summary>
-    public void PageDiffers(Func<PageMeasurement, Dictionary<string, ErrorCount>> listOf, string kind, string sentence)
+    public void BlockedForm(string kind, string sentence)
     {
         lock (_lock)
         {
             if (_pageDifferences.Count < PageMeasurement.MostDifferences && _pageDifferences.Add(kind))
             {
                 var name = NameTable.Shorten(kind, NameTable.MostCharacters);
-                listOf(Pages)[name] = new(1, NameTable.Shorten(mask(sentence), ErrorSamples.MaxCharacters));
+                Pages.BlockedForms[name] = new(1, NameTable.Shorten(mask(sentence), ErrorSamples.MaxCharacters));
             }
         }
     }

@@ -94,9 +94,9 @@ public sealed record HttpSettings
 
     /// <summary>
     /// Gets whether links and forms that also work without JavaScript are sent as the page's htmx, Turbo, or <c>data-ajax</c> sends
-    /// them, and whether Turbo's frames are loaded. Default: no.
+    /// them, and whether Turbo's frames are loaded. Default: yes.
     /// </summary>
-    public bool Libraries { get; init; }
+    public bool Libraries { get; init; } = true;
 
     /// <summary>Gets what becomes of the requests of other HTTP clients than Orca's. Default: they are watched.</summary>
     public OtherClientMode OtherClients { get; init; }

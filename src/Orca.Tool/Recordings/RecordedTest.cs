@@ -119,7 +119,6 @@ internal static partial class RecordedTest
                 {
                     Accounts = journey.Account is null ? null : accounts,
                     Answers = visit.Answers,
-                    UsesLibraries = visit.UsesLibraries,
                     Omissions = [.. visit.Omissions, .. traced.Script.Omissions],
                 };
                 return traced with { Script = script, Notes = [.. visit.Notes, .. gaps, .. traced.Notes] };

@@ -25,9 +25,6 @@ internal sealed record TestScript(RunPlan Plan, List<ScriptStep> Start, List<Scr
     /// <summary>Gets the <c>Accept-Language</c> of all requests, or null.</summary>
     public string? Language { get; init; }
 
-    /// <summary>Gets whether its pages go the way of their libraries, by <c>http.libraries</c>.</summary>
-    public bool UsesLibraries { get; init; }
-
     /// <summary>Gets sentences about what the test can't repeat. Each fails every iteration, until a person removes its line.</summary>
     public List<string> Omissions { get; init; } = [];
 

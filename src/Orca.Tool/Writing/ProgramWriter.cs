@@ -42,13 +42,12 @@ internal sealed class ProgramWriter(TestScript script)
     {
         _code.Add([$"var test = LoadTest.Create(args){target};", .. Thresholds.Select(threshold => $"test{threshold};")]);
         _code.Add(WriteSecrets(end: ";").Select(secret => $"test{secret}"));
-        List<string> http = script.UsesLibraries ? ["Libraries = true"] : [];
         if (script.Language is { } language)
         {
-            http.Add($"Headers = {Break}new Dictionary<string, string> {{ [\"Accept-Language\"] = {Quote(language)} }}");
+            var headers = $"new Dictionary<string, string> {{ [\"Accept-Language\"] = {Quote(language)} }}";
+            _code.Add($"test.Plan(plan => plan.Http(new() {{ Headers = {Break}{headers} }}));");
         }
 
-        _code.Add(http is [] ? [] : [$"test.Plan(plan => plan.Http(new() {{ {string.Join(", ", http)} }}));"]);
         if (script.Accounts is { } file)
         {
             const string Row = """row => (Name: row["name"], Password: row["password"])""";

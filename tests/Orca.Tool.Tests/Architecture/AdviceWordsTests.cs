@@ -13,7 +13,7 @@ public sealed partial class AdviceWordsTests
     // Only a test with think time, polling, feeds, pages, messages, or its own clients gets these.
     private static readonly string[] OnlyForCode =
     [
-        "avoid-blocking", "finish-polling", "libraries", "listen-with-poll", "provide-rows", "raise-grace", "raise-max-users",
+        "avoid-blocking", "finish-polling", "listen-with-poll", "provide-rows", "raise-grace", "raise-max-users",
         "until", "warm-up-clients",
     ];
 

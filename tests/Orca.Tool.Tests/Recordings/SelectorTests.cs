@@ -92,7 +92,7 @@ public sealed class SelectorTests
     }
 
     [Fact]
-    public void Select_FrameThatLoadsWithItsPage_IsPartOfThatPageInATestThatUsesLibraries()
+    public void Select_FrameThatLoadsWithItsPage_IsPartOfThatPage()
     {
         const string Form = "<form method=post action=/notes data-turbo-frame=_top><input name=title><button>Save</button></form>";
         var har = new Har().Page("GET /", "<!doctype html><turbo-frame id=new src=/new></turbo-frame>")
@@ -100,8 +100,7 @@ public sealed class SelectorTests
             .Add("fetch", "POST /notes title=Tea", Whole, Turbo, "X-Turbo-Request-Id: 1");
 
         Assert.Equal(["GET /", "POST /notes"], Select(har).Steps.Select(step => $"{step}"));
-        Assert.Contains("test.Plan(plan => plan.Http(new() { Libraries = true }));", har.Test);
+        Assert.DoesNotContain("Libraries", har.Test);
         Assert.Contains("""ClickAsync("Save", ct)""", har.Test);
-        Assert.DoesNotContain("Libraries", new Har().Page("GET /", Form).Test);
     }
 }

@@ -109,19 +109,10 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
         user.Load.Recorder.Rare.LeftCircuit(NameOf(address));
     }
 
-    public override void SkippedLibrary(string kind, Func<string?> describe)
-    {
-        if (!user.Load.Recorder.Rare.HasPageDifference(kind) && describe() is { } sentence)
-        {
-            using var secrets = user.HideSecrets();
-            user.Load.Recorder.Rare.PageDiffers(static pages => pages.SkippedLibraries, kind, sentence);
-        }
-    }
-
     public override void BlockedForm(string kind, string sentence)
     {
         using var secrets = user.HideSecrets();
-        user.Load.Recorder.Rare.PageDiffers(static pages => pages.BlockedForms, kind, sentence);
+        user.Load.Recorder.Rare.BlockedForm(kind, sentence);
     }
 
     public override void Discount(TimeSpan time) => user.Activity.Discount(new(user.CurrentStep), user.Load.Run.Clock.Units(time));

@@ -43,17 +43,7 @@ internal static class PageRules
 
     public static IEnumerable<RunFinding> PagesShouldActLikeABrowser(RunOutcome run)
     {
-        var pages = run.Judged.Swarm.Pages;
-        if (pages?.SkippedLibraries is { Count: > 0 } libraries)
-        {
-            yield return new PlainFinding("library-skipped", Severity.Warning, SentencesOf(libraries))
-            {
-                Mention = Mention.AsideWithAdvice,
-                Advice = new("libraries", "To send what your users' browsers send, add --set http.libraries=true, or set it in the plan."),
-            };
-        }
-
-        if (pages?.BlockedForms is { Count: > 0 } forms)
+        if (run.Judged.Swarm.Pages?.BlockedForms is { Count: > 0 } forms)
         {
             yield return new PlainFinding("form-blocked", Severity.Warning, SentencesOf(forms))
             {

@@ -8,7 +8,7 @@ using Orca.Tool.Recordings.Words;
 namespace Orca.Tool.Recordings.Explaining;
 
 /// <summary>Finds the link or the form that sends a recorded request. It tries them with the code that the test will run.</summary>
-internal sealed class ActionSearch(PageSource page, List<StoredText> texts, Libraries libraries)
+internal sealed class ActionSearch(PageSource page, List<StoredText> texts)
 {
     private const int LongestName = 80;
 
@@ -103,7 +103,7 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts, Libr
         }
 
         // A link can post a form of Web Forms.
-        var actions = new Actions(_tree, input, libraries);
+        var actions = new Actions(_tree, input);
         var clickable = controls.Where(control => control.IsButton).Select(control => control.Element)
             .Concat(sent.ValueOf("__EVENTTARGET") is "" ? [] : _tree.Links);
         var click = clickable.Where(element => Sends(Try(() => actions.Click(element, "")), request))
@@ -165,7 +165,7 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts, Libr
         Navigation? Click(string name, Scope? scope)
         {
             var (tree, found) = new Finder(page, input, scope?.Recorded).Clickable(name);
-            return new Actions(tree, input, libraries).Click(found, name);
+            return new Actions(tree, input).Click(found, name);
         }
     }
 

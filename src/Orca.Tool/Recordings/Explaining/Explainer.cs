@@ -24,7 +24,7 @@ internal static partial class Explainer
             {
                 actions[step] = new([], Scope: null, inCircuit.Aim?.Name);
             }
-            else if (shown?.Html is { } page && new ActionSearch(page, stored, new(visit.UsesLibraries)).Find(step.Request) is { } action)
+            else if (shown?.Html is { } page && new ActionSearch(page, stored).Find(step.Request) is { } action)
             {
                 actions[step] = action;
             }

@@ -31,7 +31,6 @@ internal sealed record Player(string Name, string Password, List<Uri> Hosts, str
             Http = new()
             {
                 Assets = false,
-                Libraries = visit.Script.UsesLibraries,
                 Headers = language is null ? headers : headers.Add("Accept-Language", language),
             },
         };

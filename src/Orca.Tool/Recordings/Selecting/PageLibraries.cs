@@ -4,7 +4,7 @@ using Orca.Tool.Recordings.Reading;
 
 namespace Orca.Tool.Recordings.Selecting;
 
-/// <summary>Recognizes the requests of htmx and Turbo, which a test with <c>http.libraries</c> sends by itself.</summary>
+/// <summary>Recognizes the requests of htmx and Turbo, which a test sends by itself.</summary>
 internal static class PageLibraries
 {
     // These decide what a server answers.

@@ -44,7 +44,6 @@ internal static partial class Selector
         var foreign = steps.Select(step => step.Request.Address).Where(address => !own.Contains(address.Origin())).ToList();
         steps.RemoveAll(step => !own.Contains(step.Request.Address.Origin()));
         var prefetches = steps.RemoveAll(Prefetches.FindUnopened(steps, recording).Contains);
-        var usesLibraries = steps.Exists(PageLibraries.HaveSent);
         PageLibraries.MergeFrames(steps);
         var cached = steps.RemoveAll(step => !step.IsPage && step.Request.IsCached);
         var repeats = steps.RemoveAll(Polling.FindRepeats(steps).Contains);
@@ -68,10 +67,7 @@ internal static partial class Selector
         }
 
         var others = steps.SelectMany(step => step.Hops).Select(hop => hop.Address.Origin()).Except([target.Origin()]);
-        return new Visit(target, steps, [.. Sentences.Listing("Left out", parts), .. Sentences.Listing("Also sends to", others)])
-        {
-            UsesLibraries = usesLibraries,
-        };
+        return new Visit(target, steps, [.. Sentences.Listing("Left out", parts), .. Sentences.Listing("Also sends to", others)]);
     }
 
     private static bool IsAsset(Exchange exchange) => exchange.Kind == ExchangeKind.Asset

@@ -12,9 +12,6 @@ internal sealed record Visit(Uri Target, List<VisitStep> Steps, List<string> Not
     /// <summary>Gets what the browser answered to the JavaScript calls of its circuits, or null if no circuit is repeated.</summary>
     public OrderedDictionary<string, JsonElement>? Answers { get; init; }
 
-    /// <summary>Gets whether htmx or Turbo has sent some of its requests.</summary>
-    public bool UsesLibraries { get; init; }
-
     /// <summary>Gets sentences about what the person did in a circuit that no test can.</summary>
     public List<string> Omissions { get; init; } = [];
 }
