@@ -84,10 +84,12 @@ internal sealed class HttpFile(string file)
         // 2. The file's own requests go first, because the first one names the target.
         List<HttpBlock> sent = [.. blocks.Where(wanted.Contains).OrderBy(block => block.Document != main)];
         var list = new RequestList();
+        var encoding = new ColumnEncoding(data);
         foreach (var block in sent.Where(block => block.Problems.Count == 0))
         {
             var request = requests[block].ChangeParts(parts => parts.Select(Renumber)) with { IsLogin = block.Document != main };
-            block.Try(block.Lines[0].Number, () => list.Add(ColumnEncoding.Apply(request), block.Connection));
+            var encodesForm = !block.Switches.Contains("no-auto-encoding");
+            block.Try(block.Lines[0].Number, () => list.Add(encoding.Apply(request, encodesForm), block.Connection));
         }
 
         // 3. Report what is wrong with those that are sent.

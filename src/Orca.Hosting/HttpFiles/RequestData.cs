@@ -35,6 +35,8 @@ internal sealed class RequestData(IEnumerable<string> paths)
         }
     }
 
+    public string[] ValuesOf(string column) => Find(column)!.Values;
+
     /// <summary>Returns the columns that requests use, or null for none.</summary>
     /// <param name="requests">The requests.</param>
     /// <param name="isPartial">Whether some requests were left out, so that a file may be unused.</param>

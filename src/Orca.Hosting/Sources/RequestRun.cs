@@ -76,7 +76,6 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
                     Notices =
                     [
                         .. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold.")),
-                        .. ColumnEncoding.ListWarnings(run.List).Select(text => new PlanLayer("--data", "{}") { Warning = text }),
                         .. environments.Select(name => new PlanLayer($"the environment {name}", "{}") { IsEnvironment = true }),
                     ],
                     FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),

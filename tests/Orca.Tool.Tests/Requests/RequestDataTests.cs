@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Orca.Hosting.HttpFiles;
 using Orca.TestKit;
 
@@ -61,21 +62,54 @@ public sealed class RequestDataTests : IDisposable
     }
 
     [Theory]
-    [InlineData("GET https://api.test/{{n}}/posts?x=1", "C#", true)]
-    [InlineData("GET https://api.test/{{n}}/posts", "why?", true)]
-    [InlineData("GET https://api.test/{{%n}}/posts?x={{n}}", "C#", false)]
-    [InlineData("GET https://api.test/{{n}}", "posts?page=2", false)]
-    [InlineData("curl https://api.test -d 'n={{n}}'", "a&c", true)]
-    [InlineData("curl https://api.test -d 'n={{%n}}'", "a&c", false)]
-    [InlineData("curl https://api.test -d 'x=1&{{n}}'", "a=1&c=2", false)]
-    public void ListWarnings_ValueWithASeparator_WarnsOnlyIfItChangesTheRequest(string request, string value, bool warns)
+    [InlineData("DELETE /tags/{{n}}", "c#", "/tags/c%23")]
+    [InlineData("DELETE /tags/{{n}}", "#1", "/tags/%231")]
+    [InlineData("GET /tags/{{n}}", "../a/b?c 100%", "/tags/..%2Fa%2Fb%3Fc%20100%25")]
+    [InlineData("GET /{{n}}/posts?x={{n}}", "why?", "/why%3F/posts?x=why%3F")]
+    [InlineData("GET /tags/{{%n}}", "a%20b", "/tags/a%2520b")]
+    [InlineData("GET /files/{{n}}.txt", ".", "/files/..txt")]
+    [InlineData("GET /{{n}}", "posts/a%20b?page=2", "/posts/a%20b?page=2")]
+    [InlineData("GET http://localhost/{{n}}?page=2", "posts/7", "/posts/7?page=2")]
+    [InlineData("GET /{{%n}}", "c#/d", "/c%23%2Fd")]
+    [InlineData("curl http://localhost -d 'n={{n}}'", "a&c+d", "/ n=a%26c%2Bd")]
+    [InlineData("curl http://localhost -d 'n={{%n}}'", "a&c", "/ n=a%26c")]
+    [InlineData("curl http://localhost -d 'x=1&{{n}}'", "a=1&c=2", "/ x=1&a=1&c=2")]
+    [Trait("Duration", "Slow")]
+    public async Task Run_Column_IsEncodedForItsPlace(string request, string value, string expected)
     {
         _folder.Write("a.http", request);
-        _folder.Write("rows.csv", $"n\nplain\n{value}");
+        _folder.Write("rows.csv", $"n\n{value}");
 
-        var read = new HttpFile(_folder.At("a.http")) { Data = [_folder.At("rows.csv")] }.Read(null, new Dictionary<string, string>());
+        await RunAsync("--data rows.csv --iterations 1", async received =>
+        {
+            using var body = new StreamReader(received.Body);
+            return $"{received.HttpContext.Features.Get<IHttpRequestFeature>()!.RawTarget} {await body.ReadToEndAsync()}".TrimEnd();
+        });
 
-        Assert.Equal(warns, ColumnEncoding.ListWarnings(Workshop.Good(read)).Any());
+        Assert.Equal([expected], _seen);
+    }
+
+    [Theory]
+    [InlineData("DELETE /tags/{{n}}", "..", "is empty, '.', or '..'")]
+    [InlineData("DELETE /tags/{{%n}}/posts", ".", "is empty, '.', or '..'")]
+    [InlineData("DELETE /tags/{{n}}?all=1", "", "is empty, '.', or '..'")]
+    [InlineData("DELETE /tags/{{n}}{{n}}", ".", "is empty, '.', or '..'")]
+    [InlineData("DELETE /tags/{{n}}", "a%20b", "seems to be percent-encoded already")]
+    [InlineData("curl http://localhost -d 'n={{n}}'", "a%20b", "seems to be percent-encoded already")]
+    [InlineData("DELETE /{{n}}", "c#", "has a '#'")]
+    [InlineData("DELETE /{{n}}?all=1", "why?", "has a '?'")]
+    [InlineData("DELETE /{{n}}", "tags/%2e%2e/users", "has '.' or '..' in its path")]
+    public async Task Run_DoubtfulValue_IsRejectedBeforeTheLoad(string request, string value, string why)
+    {
+        await using var server = await ScriptedServer.StartAsync(context => Task.Run(() => _seen.Enqueue(context.Request.Path)));
+        _folder.Write("a.http", request);
+        _folder.Write("rows.csv", $"n,other\nplain,1\n{value},2");
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, "run", "a.http", "--data", "rows.csv", "--target", server.Urls.Single());
+
+        Assert.Equal(ExitCode.BadInput, ended.ExitCode);
+        Assert.Contains($"The value in row 2 of the column 'n' {why}", ended.Error);
+        Assert.Empty(_seen);
     }
 
     [Fact]

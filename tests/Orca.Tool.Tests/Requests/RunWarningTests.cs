@@ -19,15 +19,12 @@ public sealed class RunWarningTests : IDisposable
     [InlineData("a.http", 500, ExitCode.Failed, "This run ignores orca.json")]
     [InlineData("URL --body {{$guid}}", 200, ExitCode.Passed, "A run of a URL sends {{")]
     [InlineData("URL --body @body.json", 200, ExitCode.Passed, "A run of a URL sends {{")]
-    [InlineData("tags.http --data tags.csv --target URL", 200, ExitCode.Passed, "write {{%tag}}")]
     [Trait("Duration", "Slow")]
     public async Task Run_IgnoredInput_IsInTheSentence(string source, int status, int exitCode, string warning)
     {
         await using var server = await ScriptedServer.StartAsync(context => Task.FromResult(context.Response.StatusCode = status));
         _folder.Write("a.http", $"GET {server.Urls.Single()}");
         _folder.Write("body.json", """{ "id": "{{id}}" }""");
-        _folder.Write("tags.http", "GET /tags/{{tag}}/posts");
-        _folder.Write("tags.csv", "tag\nC#");
         _folder.Write("orca.json", """{ "thresholds": ["p90 < 100ms"] }""");
 
         var sentence = await RunAsync(exitCode, $"run {source.Replace("URL", server.Urls.Single())} --iterations 2");
