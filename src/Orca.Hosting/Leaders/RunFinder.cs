@@ -12,7 +12,7 @@ internal sealed partial class RunFinder(
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(15);
 
     public static RunPlan? ReadPlan(Results.RunReport report) =>
-        PlanFile.Read([new("report", report.Plan.GetRawText())], new()).TryGet(out var plan, out _) ? plan : null;
+        PlanFile.ReadOfReport(report.Plan).TryGet(out var plan, out _) ? plan : null;
 
     /// <summary>Waits until a run has its first progress or its result. Returns false if that takes too long.</summary>
     public async Task<bool> WaitForNewsAsync(OrcaRun run, CancellationToken ct)

@@ -79,6 +79,9 @@ internal static class PlanFile
     /// <summary>Reads the plan of a run document.</summary>
     internal static Outcome<RunPlan> ReadAnnounced(string plan) => Read([new PlanLayer("run document", plan)], new PlanReadOptions { PackageRequired = true });
 
+    /// <summary>Reads the plan in a report of any version.</summary>
+    public static Outcome<RunPlan> ReadOfReport(JsonElement plan) => Read([new("report", plan.GetRawText())], new() { IsOfReport = true });
+
     /// <summary>Writes a plan as JSON. Reading the JSON gives the same plan.</summary>
     public static string Write(RunPlan plan) => PlanWriter.Write(plan).ToJsonString(PlanWriter.Options)
         .Replace("\uFFFD", @"\uFFFD", StringComparison.Ordinal); // Without the escape, the reader takes it for a wrong encoding.
@@ -95,6 +98,9 @@ internal sealed record PlanReadOptions
 
     /// <summary>Whether to report a problem if neither the plan nor <see cref="Package"/> names a package.</summary>
     public bool PackageRequired { get; init; }
+
+    /// <summary>Whether the plan is that of a report, which can have a threshold that a new run rejects.</summary>
+    public bool IsOfReport { get; init; }
 
     /// <summary>The package's own <c>orca.json</c>, or null. What it declares secret stays secret in any other plan.</summary>
     public string? PlanOfPackage { get; init; }

@@ -45,7 +45,7 @@ internal sealed class ServerProgress(IRunSink view)
 
     private async Task ShowIntervalsAsync(RunReport report, CancellationToken ct)
     {
-        if (!_hasBegun && report.StartTime is { } start && PlanFile.ReadAnnounced(report.Plan.GetRawText()).TryGet(out var plan, out _))
+        if (!_hasBegun && report.StartTime is { } start && PlanFile.ReadOfReport(report.Plan).TryGet(out var plan, out _))
         {
             _hasBegun = true;
             var drones = report.Drones.Where(drone => drone.Rank is not null);

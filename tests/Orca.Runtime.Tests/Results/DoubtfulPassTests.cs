@@ -1,5 +1,7 @@
+using System.Text.Json;
 using Orca.Analysis.Capacity;
 using Orca.Measurement;
+using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.TestKit;
@@ -11,10 +13,6 @@ namespace Orca.Tests.Results;
 public sealed class DoubtfulPassTests
 {
     [Theory]
-    [InlineData("checks > 90", "checks > 90%")]
-    [InlineData("shop checks.'has title' >= 100", "shop checks.'has title' >= 100%")]
-    [InlineData("checks >= 1", "checks >= 100%")]
-    [InlineData("checks>99.5", "checks > 99.5%")]
     [InlineData("errors < 5", "errors < 5%")]
     [InlineData("shop/pay errors <= 10", "shop/pay errors <= 10%")]
     [InlineData("http.errors < 5", "http.errors < 5%")]
@@ -38,7 +36,7 @@ public sealed class DoubtfulPassTests
     [Theory]
     [InlineData("checks > 0")]
     [InlineData("checks > 150")]
-    [InlineData("checks > 40")]
+    [InlineData("checks.count > 40")]
     [InlineData("checks > 40%")]
     [InlineData("errors < 50")]
     [InlineData("errors < 500")]
@@ -61,10 +59,45 @@ public sealed class DoubtfulPassTests
 
     [Theory]
     [InlineData("checks > 150", true)]
-    [InlineData("checks > 90", true)]
+    [InlineData("checks.count > 90", true)]
     [InlineData("checks > 40%", false)]
     public void Finish_LimitOnTheCountOfChecks_KeepsTheWarningOnFailedOnes(string threshold, bool warns) =>
         Assert.Equal(warns, $"{FinishShop(threshold).Sentence}".Contains("failed 200 of 400 times", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("checks > 95", "checks > 95%", "checks.count > 95")]
+    [InlineData("shop checks.'has title' >= 100", "shop checks.'has title' >= 100%", "shop checks.'has title'.count >= 100")]
+    [InlineData("checks >= 1", "checks >= 100%", "checks.count >= 1")]
+    [InlineData("checks>99.5", "checks > 99.5%", "checks.count > 99.5")]
+    public void Read_ChecksThatCouldBeAShare_IsRejectedUnlessItIsOfAReport(string threshold, string share, string count)
+    {
+        var plan = FakeRun.Plan(FakeRun.Open("shop", 20, 1));
+        var json = PlanFile.Write(plan with { Thresholds = Thresholds.Parse(threshold) });
+
+        var problem = Assert.Single(PlanFile.Read([new("orca.json", json)], new()).Problems);
+
+        Assert.Equal($"Write '{share}' for the share of passed checks, or '{count}' for their number.", problem.Advice);
+        Assert.Equal(problem.Advice, Assert.Single(TrialRules.Create(plan, null, threshold).Problems).Advice);
+        Assert.Equal(threshold, Assert.Single(Workshop.Good(PlanFile.ReadOfReport(JsonElement.Parse(json))).Thresholds).Text);
+        Assert.Equal((false, 50), Judge(share));
+        Assert.Equal((true, 200), Judge(count));
+
+        static (bool, double?) Judge(string text)
+        {
+            var result = FinishShop(Workshop.Good(ThresholdText.ParseNew(text)).Text).Thresholds[0];
+            return (result.Passed, result.Value);
+        }
+    }
+
+    [Theory]
+    [InlineData("checks > 0", null)]
+    [InlineData("checks > 150", null)]
+    [InlineData("checks > 0.99", null)]
+    [InlineData("checks.count > 99%", "count")]
+    [InlineData("checks.'count'.count > 5", "count")]
+    [InlineData("checks.'item.count' > 150", "item.count")]
+    public void ParseNew_ChecksWithOneMeaning_IsAccepted(string threshold, string? name) =>
+        Assert.Equal(name, Workshop.Good(ThresholdText.ParseNew(threshold)).Statistic.Name);
 
     [Fact]
     public void Conclude_SearchWithAQuantile_WarnsInItsAnswer()

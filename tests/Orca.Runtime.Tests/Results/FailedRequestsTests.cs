@@ -243,7 +243,7 @@ public sealed class FailedRequestsTests
     [InlineData("api metric.rows.max < 500ms", false, null, "ms")]
     [InlineData("api checks.half > 0.99", false, 50.0, "%")]
     [InlineData("api checks.half >= 1.0", false, 50.0, "%")]
-    [InlineData("api checks.half >= 1", true, 1.0, "")]
+    [InlineData("api checks.half.count >= 1", true, 1.0, "")]
     public void Finish_TimesAndFractions_AreComparedInTheirUnit(string threshold, bool passed, double? value, string unit)
     {
         Api.Record(Part, "first", TimeSpan.FromMilliseconds(306));
@@ -259,7 +259,7 @@ public sealed class FailedRequestsTests
     [Theory]
     [InlineData("api checks > 95%", false, 75.0)]
     [InlineData("api checks >= 0.75", true, 75.0)]
-    [InlineData("api checks == 3", true, 3.0)]
+    [InlineData("api checks.count == 3", true, 3.0)]
     public void Finish_ChecksWithoutAName_CoverAllChecks(string threshold, bool passed, double value)
     {
         Api.Check(Part, "title", true);

@@ -54,7 +54,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         string[] defaults = needsTime ? [DefaultTime] : [];
         foreach (var text in until is null ? defaults : Commas().Split(until))
         {
-            if (!ThresholdText.Parse(PlainText.OneLine(text).Trim()).TryGet(out var condition, out var problems))
+            if (!ThresholdText.ParseNew(PlainText.OneLine(text).Trim()).TryGet(out var condition, out var problems))
             {
                 return problems;
             }

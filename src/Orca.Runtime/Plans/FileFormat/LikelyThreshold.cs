@@ -24,8 +24,6 @@ internal static partial class LikelyThreshold
 
         return (threshold.Statistic, threshold.Operator) switch
         {
-            ({ Kind: StatisticKind.Checks }, ">=" or "==") when number is 1 or 100 => $"{statistic} >= 100%",
-            ({ Kind: StatisticKind.Checks }, ">" or ">=") => $"{statistic} {threshold.Operator} {Write(number)}%",
             ({ Kind: not StatisticKind.Checks } share, "<" or "<=") when StatisticText.IsShare(share) && number >= 1 =>
                 $"{statistic} {threshold.Operator} {Write(number)}%",
 

@@ -207,7 +207,8 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
                 return;
             }
 
-            if (!ThresholdText.Parse(text).TryGet(out var threshold, out var problems))
+            var parsed = options.IsOfReport ? ThresholdText.Parse(text) : ThresholdText.ParseNew(text);
+            if (!parsed.TryGet(out var threshold, out var problems))
             {
                 foreach (var problem in problems)
                 {

@@ -18,6 +18,8 @@ internal sealed partial class ThresholdText
 
     private const string StageExample = "checkout p95 < 300ms during stage 2";
 
+    private const string CountSuffix = ".count";
+
     private static readonly string[] Operators = ["<=", ">=", "==", "!=", "<", ">"];
 
     private readonly string _text;
@@ -31,6 +33,30 @@ internal sealed partial class ThresholdText
     {
         var parser = new ThresholdText(text);
         return parser.Read() is { } threshold ? threshold : parser._problem!;
+    }
+
+    /// <summary>Reads a threshold for a new run. Unlike a stored report's, it must say if checks are a share or a count.</summary>
+    public static Outcome<Threshold> ParseNew(string text)
+    {
+        var parser = new ThresholdText(text);
+        if (parser.Read() is not { } threshold)
+        {
+            return parser._problem!;
+        }
+
+        var (place, statistic, limit, scope) = parser._written;
+        if (threshold is not { Statistic.Kind: StatisticKind.Checks, InPercent: false, Value: > 0 and <= 100 } || EndsWithCount(statistic))
+        {
+            return threshold;
+        }
+
+        var percent = threshold is { Value: 1, Operator: not ">" } ? "100" : limit.Trim();
+        var share = Redaction.ForDisplay($"{place}{statistic} {threshold.Operator} {percent}%{scope}");
+        var count = Redaction.ForDisplay($"{place}{statistic}{CountSuffix} {threshold.Operator} {limit.Trim()}{scope}");
+        return new Problem($"'{Redaction.ForDisplay(text)}' can mean a share or a count.")
+        {
+            Advice = $"Write '{share}' for the share of passed checks, or '{count}' for their number.",
+        };
     }
 
     /// <summary>Returns what a text means in other tools, such as <c>p95 &lt; 1s</c> for <c>p0.95 &lt; 1s</c>, or null.</summary>
@@ -150,6 +176,12 @@ internal sealed partial class ThresholdText
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
         }
 
+        // Before a share, 'count' is a part of the check's name.
+        if (statistic.Kind == StatisticKind.Checks && !value.InPercent && EndsWithCount(word))
+        {
+            statistic = StatisticText.Parse(word[..^CountSuffix.Length], forStep: false, out _) ?? statistic;
+        }
+
         var stage = during.Success ? ReadStage(during, step, statistic) : null;
         if (_problem is not null)
         {
@@ -199,6 +231,8 @@ internal sealed partial class ThresholdText
         _at = 0;
         return starts;
     }
+
+    private static bool EndsWithCount(string word) => word.EndsWith(CountSuffix, StringComparison.OrdinalIgnoreCase);
 
     private static string? QuoteAdvice(string word) => word.ToLowerInvariant().Split('.') switch
     {
