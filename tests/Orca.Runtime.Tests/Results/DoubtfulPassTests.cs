@@ -164,14 +164,21 @@ public sealed class DoubtfulPassTests
     [InlineData(-3.0, "metric.size.max < 10", false, "Add an offset, or use Gauge")]
     [InlineData(9e9, "metric.size.max < 5000000", true, "Record large values as whole numbers")]
     [InlineData(9e9, "metric.size.p50 < 10", false, "Record large values as whole numbers")]
-    public void Finish_MetricCouldNotTakeAValue_WarnsIfThatCanMatter(double value, string threshold, bool warns, string advice)
+    [InlineData(9e9, "metric.size.count < 10", false, "Record large values as whole numbers")]
+    [InlineData(double.NaN, "metric.size.count > 1", false, "Look for a division by zero")]
+    public void Finish_MetricCouldNotTakeAValue_IsUndecidedIfThatCanMatter(double value, string threshold, bool matters, string advice)
     {
         var report = FinishMetric(threshold, recorder =>
             Array.ForEach([5.0, 5.0, value], each => recorder.Record(MeasuredPart.Measured, "size", each)));
 
-        Assert.Equal((Verdict.Passed, warns), (report.Verdict, report.Sentence.IsWarning));
-        Assert.Contains(advice, warns ? report.Sentence.Advice : Assert.Single(report.Notes), StringComparison.Ordinal);
+        Assert.Equal((matters ? Verdict.Invalid : Verdict.Passed, matters), (report.Verdict, report.Thresholds[0].Undecided));
+        Assert.False(report.Sentence.IsWarning);
+        Assert.Contains(advice, matters ? report.Sentence.Advice : Assert.Single(report.Notes), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Finish_EvenTheClampedValueIsTooLarge_Fails() =>
+        Assert.Equal(Verdict.Failed, FinishMetric("metric.size.max < 10", one => one.Record(MeasuredPart.Measured, "size", 9e9)).Verdict);
 
     [Fact]
     public void Finish_TimesAndWholeNumbersOutOfRange_GetTheirOwnAdvice()

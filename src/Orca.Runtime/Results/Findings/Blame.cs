@@ -28,6 +28,7 @@ internal sealed class Blame(RunOutcome run)
                 result.Adding($"The trouble of {Phrases.Names(DronesOf(threshold))} may have broken it."),
             Excuse.Clocks => But($"the drones' clocks can differ by {Figures.Time(_excuses.ClockError(threshold))}"),
             Excuse.TooManySenders => But($"a receiver follows only {Figures.Count(DeliveryMeasurement.MostSenders)} senders"),
+            Excuse.MetricValues => But("not all values were recorded as they were").Adding(MetricNotes.Explain(threshold, run).Text),
             _ when result is { Value: null } or { Unknown: true } => result,
             Excuse.MissingMessages => But(QueueRules.ExplainMissing(QueueThresholds.QueueOf(threshold.Planned, run.Judged)!).Why),
             Excuse.Uncounted => But("the counts are incomplete").Adding(CountThresholds.FindGap(threshold.Planned!, run.Judged)!),
@@ -69,6 +70,7 @@ internal sealed class Blame(RunOutcome run)
             Excuse.TooManySenders => finding with { Advice = new("fewer-senders", "Let fewer users stamp their messages.") },
             Excuse.MissingMessages when QueueThresholds.QueueOf(finding.Violation.Planned, run.Judged) is { } queue =>
                 finding with { Advice = QueueRules.ExplainMissing(queue).Advice },
+            Excuse.MetricValues => finding with { Advice = new("mend-metric", MetricNotes.Explain(finding.Violation, run).Advice) },
             Excuse.NoToken => finding with { Advice = null },
             Excuse.EndedEarly => Assign(finding with { Violation = _excuses.ExcusedEnd }) with { Violation = finding.Violation },
             Excuse.CutThinking => finding with { Advice = ThresholdAdvice.RaiseGrace },

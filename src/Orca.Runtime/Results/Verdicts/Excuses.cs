@@ -24,6 +24,7 @@ internal sealed partial class Excuses(RunOutcome run)
         new(Excuse.Clocks, IsWithinClockError) { EvenIfHeld = true },
         new(Excuse.TooManySenders, HeldWithUnfollowedSenders) { EvenIfHeld = true },
         new(Excuse.Uncounted, LacksCounts) { EvenIfHeld = true },
+        new(Excuse.MetricValues, HeldWithFlawedValues) { EvenIfHeld = true },
 
         // Load is missing. That explains too little work, but no failure, and no time that is too long. A stopped drone counts as lost.
         new(Excuse.NoLeader, one => run.Ending.GaveUp.Count > 0 && IsTooLittleWork(one)),
@@ -141,6 +142,9 @@ internal sealed partial class Excuses(RunOutcome run)
 
     private bool HeldWithUnfollowedSenders(Violation one) =>
         one is { Rule: Rule.ThresholdHeld, Planned.Statistic.Kind: StatisticKind.StreamErrors } && ChannelOf(one)?.Unfollowed > 0;
+
+    private bool HeldWithFlawedValues(Violation one) =>
+        one.Rule == Rule.ThresholdHeld && MetricFlaws.FindDoubt(one.Planned!, one.Result!, run.Judged) is not null;
 
     private bool LacksCounts(Violation one) => one.Planned is { } planned && CountThresholds.IsInDoubt(planned, one.Result!, run.Judged);
 
@@ -357,6 +361,7 @@ internal enum Excuse
     Clocks,
     TooManySenders,
     Uncounted,
+    MetricValues,
     NoLeader,
     RedisAway,
     LostDrone,
