@@ -80,7 +80,10 @@ internal static class PlanFile
     internal static Outcome<RunPlan> ReadAnnounced(string plan) => Read([new PlanLayer("run document", plan)], new PlanReadOptions { PackageRequired = true });
 
     /// <summary>Reads the plan in a report of any version.</summary>
-    public static Outcome<RunPlan> ReadOfReport(JsonElement plan) => Read([new("report", plan.GetRawText())], new() { IsOfReport = true });
+    /// <remarks>Reports before 3.0 leave out two keys whose defaults were different then.</remarks>
+    public static Outcome<RunPlan> ReadOfReport(JsonElement plan) => Read(
+        [new("report", """{ "http": { "tlsResumption": true, "libraries": false } }"""), new("report", plan.GetRawText())],
+        new() { IsOfReport = true });
 
     /// <summary>Writes a plan as JSON. Reading the JSON gives the same plan.</summary>
     public static string Write(RunPlan plan) => PlanWriter.Write(plan).ToJsonString(PlanWriter.Options)

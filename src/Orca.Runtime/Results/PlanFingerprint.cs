@@ -14,8 +14,16 @@ internal static class PlanFingerprint
     /// <summary>The parameter for <see cref="RunSetup.Requests"/>. It's private, so fingerprints stay those of earlier versions.</summary>
     public const string ContentsParameter = Plans.Redaction.PrivatePrefix + "contents";
 
-    // Version 1.0 wrote none of these.
-    private static readonly Dictionary<string, string> HttpDefaults = new() { ["version"] = "1.1", ["compression"] = "True", ["timeout"] = "30s", ["connections"] = "shared" };
+    // What a stored plan means if it leaves a key out. Stored hashes depend on these, so they stay when a default changes.
+    private static readonly Dictionary<string, string> HttpDefaults = new()
+    {
+        ["version"] = "1.1",
+        ["compression"] = "True",
+        ["timeout"] = "30s",
+        ["connections"] = "shared",
+        ["tlsResumption"] = "True",
+        ["libraries"] = "False",
+    };
 
     public static string Of(JsonElement plan) => Hash(ListLines(plan));
 
@@ -28,12 +36,23 @@ internal static class PlanFingerprint
     public static string? FindDifference(JsonElement one, JsonElement other)
     {
         var (first, second) = (ListSettings(one), ListSettings(other));
+        foreach (var scenario in ListScenarios(one).Intersect(ListScenarios(other)))
+        {
+            foreach (var (key, value) in HttpDefaults)
+            {
+                first.TryAdd($"scenarios.{scenario}.{key}", value);
+                second.TryAdd($"scenarios.{scenario}.{key}", value);
+            }
+        }
+
         return first.Keys.Union(second.Keys).FirstOrDefault(path => first.GetValueOrDefault(path) != second.GetValueOrDefault(path)) switch
         {
             null => null,
             $"parameters.{RequestsParameter}" => "they send different requests",
             var path => $"{path} is {Show(first.GetValueOrDefault(path))} in one, and {Show(second.GetValueOrDefault(path))} in the other",
         };
+
+        static IEnumerable<string> ListScenarios(JsonElement plan) => Members(plan.Member("scenarios")).Select(scenario => scenario.Key);
 
         static string Show(string? value) => value is null ? "not set" : $"'{Plans.Redaction.ForDisplay(value)}'";
     }

@@ -1,3 +1,4 @@
+using Orca.Analysis.Trends;
 using Orca.Results;
 using Orca.Results.Text;
 
@@ -32,6 +33,8 @@ internal static class Comparability
     /// <summary>Finds what differs between two runs, other than their target.</summary>
     public static string? FindDifference(RunReport one, RunReport other) =>
         PlanFingerprint.FindDifference(one.Plan, other.Plan) is { } setting ? $"Runs {one.RunId} and {other.RunId} have different plans: {setting}."
+        : RunSummary.Of(one).TakesTurns != RunSummary.Of(other).TakesTurns
+            ? $"Only one of runs {one.RunId} and {other.RunId} is of Orca 3.0 or later, where users take turns under a rate."
         : DescribeDrones(one) != DescribeDrones(other) ? $"Run {one.RunId} had {DescribeDrones(one)}, but run {other.RunId} had {DescribeDrones(other)}."
         : null;
 

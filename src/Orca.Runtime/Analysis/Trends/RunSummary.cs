@@ -55,6 +55,11 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
     /// <summary>Gets the highest p99 of the queues' deliveries, or null.</summary>
     public double? DeliveryP99 { get; init; }
 
+    /// <summary>Gets whether users could take turns under a rate. Before 3.0, a few did all the work with the same plan.</summary>
+    [JsonIgnore]
+    public bool TakesTurns => Setup is { OrcaVersion: not (['2', '.', ..] or "") }
+        && Settings?.Any(setting => setting.Contains("].rate=", StringComparison.Ordinal)) == true;
+
     /// <summary>Summarizes a report, of which it needs only the part up to the totals.</summary>
     public static RunSummary Of(RunReport report)
     {

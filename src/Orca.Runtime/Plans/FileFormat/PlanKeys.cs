@@ -70,7 +70,7 @@ internal static class PlanKeys
         .Add("expect", Texts(HttpReader.ReadExpect), x => x.Expect, (x, value) => x with { Expect = value })
         .Add("headers", HttpReader.Headers, x => x, (x, value) => x with { Headers = value.Headers, SecretHeaders = value.SecretHeaders })
         .Add("reactor", Flag, x => x.Reactor, (x, value) => x with { Reactor = value })
-        .Add("tlsResumption", Flag, x => x.TlsResumption, (x, value) => x with { TlsResumption = value })
+        .Add("tlsResumption", Flag, x => x.TlsResumption, (x, value) => x with { TlsResumption = value }, isAlwaysWritten: true)
         .Add("redirects", Flag, x => x.Redirects, (x, value) => x with { Redirects = value })
         .Add("cookies", Word<CookieMode>(), x => x.NamedCookies, (x, value) => x with { Cookies = value })
         .Add("proxy", Text(HttpReader.ReadProxy), x => x.Proxy, (x, value) => x with { Proxy = value })
@@ -83,7 +83,7 @@ internal static class PlanKeys
         .Add("connectionLifetime", Time(Millisecond), x => x.ConnectionLifetime, (x, value) => x with { ConnectionLifetime = value })
         .Add("discardBodies", Flag, x => x.DiscardBodies, (x, value) => x with { DiscardBodies = value })
         .Add("assets", Flag, x => x.Assets, (x, value) => x with { Assets = value })
-        .Add("libraries", Flag, x => x.Libraries, (x, value) => x with { Libraries = value })
+        .Add("libraries", Flag, x => x.Libraries, (x, value) => x with { Libraries = value }, isAlwaysWritten: true)
         .Add("otherClients", Word<OtherClientMode>(), x => x.OtherClients, (x, value) => x with { OtherClients = value })
         .Add("renewLogin", Flag, x => x.RenewsLogin, (x, value) => x with { RenewsLogin = value });
 

@@ -24,8 +24,9 @@ public sealed class HttpReaderTests
         Assert.Contains(message, PlanTexts.Problem(PlanTexts.With($$""" "http": { "{{key}}": {{json}} } """)).What);
 
     [Fact]
-    public void Write_Defaults_HasOnlyTheKeysOfVersion20() =>
-        Assert.Equal(["version", "compression", "timeout", "trust", "connections"], PlanWriter.Http(new()).Select(member => member.Key));
+    public void Write_Defaults_HasOnlyTheKeysThatAreAlwaysWritten() => Assert.Equal(
+        ["version", "compression", "timeout", "trust", "connections", "tlsResumption", "libraries"],
+        PlanWriter.Http(new()).Select(member => member.Key));
 
     [Fact]
     public void Write_RandomSettingsOfScenarios_ReadsTheSame()

@@ -36,8 +36,8 @@ public sealed class LoginAndNetworkTests
     }
 
     [Fact]
-    public void Write_PlanWithoutTheseKeys_HasOnlyThoseThatEarlierDronesKnow() => Assert.Equal(
-        ["version", "compression", "timeout", "trust", "connections"],
+    public void Write_PlanWithoutTheseKeys_LeavesThemOut() => Assert.Equal(
+        ["version", "compression", "timeout", "trust", "connections", "tlsResumption", "libraries"],
         JsonNode.Parse(PlanFile.Write(Plan(With(""))))!["http"]!.AsObject().Select(key => key.Key));
 
     [Fact]
