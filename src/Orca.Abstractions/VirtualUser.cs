@@ -76,13 +76,16 @@ public abstract class VirtualUser
     protected static AsyncLocal<VirtualUser?>? HttpCaller => CallerHandler.Caller;
 
     /// <summary>Expects error statuses for the requests that follow in this iteration, so that they don't count as failed.</summary>
-    /// <param name="statuses">The statuses, such as 404.</param>
+    /// <param name="statuses">The statuses, such as 404, or 302 for a redirect to a login page.</param>
     public virtual void Expect(params int[] statuses)
     {
     }
 
     /// <summary>Expects error statuses for the requests that follow in this iteration, so that they don't count as failed.</summary>
-    /// <param name="statuses">The statuses, such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>.</param>
+    /// <param name="statuses">
+    /// A status such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>; <c>timeout</c> for a request that is canceled or times out;
+    /// <c>no-response</c> for any missing or broken response; or <c>graphql</c> for GraphQL errors.
+    /// </param>
     public virtual void Expect(params string[] statuses)
     {
     }

@@ -34,7 +34,7 @@ internal static class RequestOptions
         "--data", "file", "A CSV or JSON file whose columns are variables of a .http file. Each iteration takes a row. Can be repeated.");
 
     public static readonly CommandOption FailOnGraphQlErrors = new(
-        "--fail-on-graphql-errors", null, "Fail a step whose GraphQL response has errors. Default: only a warning.");
+        "--fail-on-graphql-errors", null, "With false, GraphQL errors fail no request. Default: true.");
 
     public static readonly CommandOption[] ForFile = [Only, Login, RenewLogin, Data];
     public static readonly CommandOption[] All = [Method, Header, Body, .. ForFile, FailOnGraphQlErrors];

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Orca.Execution.Http;
 using Orca.Execution.Requests;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
@@ -106,17 +107,8 @@ internal sealed partial class RequestList
         }
     }
 
-    private static bool IsGraphQl(RequestTemplate request, string path)
-    {
-        if (request.IsGraphQl || path.TrimEnd('/').EndsWith("/graphql", StringComparison.OrdinalIgnoreCase))
-        {
-            return true;
-        }
-
-        var body = Show(request.Body.Where(part => part.Kind != PartKind.File).Select(AsText));
-        var mentionsQuery = $"{Show(request.Url)} {body}".Contains("query", StringComparison.OrdinalIgnoreCase);
-        return GraphQlQuery().IsMatch(body) || (mentionsQuery && path.Contains("/graphql/", StringComparison.OrdinalIgnoreCase));
-    }
+    private static bool IsGraphQl(RequestTemplate request, string path) => request.IsGraphQl || GraphQlResponse.IsAskedFor(
+        $"{path}?{Show(request.Url)}", Show(request.Body.Where(part => part.Kind != PartKind.File).Select(AsText)));
 
     // Messages leave out the value, which may be a credential.
     private static (string Name, RequestPart[] Value) SplitHeader(string line, Func<string, IEnumerable<RequestPart>> expand)
@@ -206,11 +198,6 @@ internal sealed partial class RequestList
 
     [GeneratedRegex("^((?<scheme>[A-Za-z]+)://)?((?<login>[^/?#]*)@)?(?<server>[^/?#]*)")]
     private static partial Regex Origin();
-
-    [GeneratedRegex(
-        """ "query" \s* : \s* " (\s|\\[nrt])* ((query|mutation|subscription)\b [^"{]*)? \{ (\s|\\[nrt])* \w+ [\s\\({}] """,
-        RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex GraphQlQuery();
 
     // Editors compute these headers from a user and a password.
     [GeneratedRegex(@"^(?<scheme>Basic|Digest|AWS|COGNITO) +(?<user>[^\s:=]+)(:| +)", RegexOptions.IgnoreCase)]

@@ -43,6 +43,7 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
         {
             Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)],
             IgnoredInput = Plan.IgnoredInput,
+            HasGivenTarget = Plan.HasGivenTarget,
             Environments = Plan.Environments,
         },
         Stop = Lifecycle?.Stop,

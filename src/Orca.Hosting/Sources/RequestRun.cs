@@ -25,7 +25,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
     /// <summary>Gets empty layers, which name the environments of this run, and what it leaves unused.</summary>
     private PlanLayer[] Notices { get; init; } = [];
 
-    private bool FailsOnGraphQlErrors { get; init; }
+    private bool ExpectsGraphQlErrors { get; init; }
 
     /// <summary>Returns a problem if an option means nothing for a kind of source.</summary>
     public static Problem? CheckOptions(RunSourceKind kind, ParseResult parsed)
@@ -78,7 +78,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
                         .. plans.SelectMany(plan => PlanLayer.WarnOfUnused(folder, plan, "Use --threshold.")),
                         .. environments.Select(name => new PlanLayer($"the environment {name}", "{}") { IsEnvironment = true }),
                     ],
-                    FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
+                    ExpectsGraphQlErrors = parsed.IsOff(FailOnGraphQlErrors),
                 };
             }
 
@@ -135,11 +135,6 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             builder.Parameter(TlsFiles.PasswordParameter, password);
         }
 
-        if (!options.Load.Thresholds.Any(AllHttpErrors().IsMatch))
-        {
-            builder.Threshold("http.errors < 1%");
-        }
-
         // The name of an endpoint has only pieces of an address, so each piece of a private one is masked.
         var pieces = List.Requests.SelectMany(request => request.Url).SelectMany(part => part.Fallback ?? [part])
             .Where(part => part.Secret is not null).SelectMany(part => part.Text.Split('/', '?', '&', '=').Append(part.Text.Split('?')[0]))
@@ -164,11 +159,16 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             return problems;
         }
 
+        if (ExpectsGraphQlErrors && plan.Scenarios is [var only])
+        {
+            plan = plan with { Scenarios = [only with { Http = only.Http with { Expect = only.Http.Expect.Add(StatusSet.GraphQl) } }] };
+        }
+
         return FindProblem(plan) is { } problem ? problem : plan with { Package = new(BuiltInPackage.Id, OrcaVersion.Number) };
     }
 
     private IEnumerable<(string Key, string Value)> Write(RequestTemplate[] requests) =>
-        RequestParameters.Write(requests, List.Columns, FailsOnGraphQlErrors);
+        RequestParameters.Write(requests, List.Columns);
 
     private Problem? FindProblem(RunPlan plan) => plan.Scenarios[0].Http switch
     {
@@ -178,11 +178,6 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             new("'--renew-login' finds no token: no request sends a value from --login in a header.")
             {
                 Advice = "Add --login login.http, and a header such as 'Authorization: Bearer {{login.response.body.$.accessToken}}'.",
-            },
-        _ when FailsOnGraphQlErrors && !List.Requests.Any(request => request.IsGraphQl) =>
-            new($"'{FailOnGraphQlErrors.Name}' finds no GraphQL request.")
-            {
-                Advice = "If its path doesn't end with /graphql, write it in a .http file as 'GRAPHQL address'.",
             },
         _ when plan.Target is not { Scheme: "http" or "https" } =>
             new("The first request has no HTTP server.") { Advice = "Write its whole address, or add --target https://localhost:5001." },
@@ -260,7 +255,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
         list.Add(new("", parsed.Get(Method)?.ToUpperInvariant() ?? (body is null ? "GET" : "POST"), [new(PartKind.Text, url)], headers, body is null ? [] : [body]));
         return new(new Uri(list.Target!).Host, list, IsUrl: true)
         {
-            FailsOnGraphQlErrors = parsed.Has(FailOnGraphQlErrors),
+            ExpectsGraphQlErrors = parsed.IsOff(FailOnGraphQlErrors),
             Notices = Variable().IsMatch($"{url} {(IsBinary(start) ? "" : start)} {string.Join(' ', parsed.GetAll(Header))}")
                 ? [new("command line", "{}") { Warning = "A run of a URL sends {{…}} as it is. To fill in variables, use a .http file." }]
                 : [],
@@ -287,7 +282,4 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
     [GeneratedRegex(@"\{\{ ?[$\w]")]
     private static partial Regex Variable();
 
-    // Such a threshold replaces the default, unless it is about one location.
-    [GeneratedRegex($@"^\s*('?(swarm|{Scenario})'?\s+)?http\.errors\s*[<>=](?!.*\sin\s)", RegexOptions.IgnoreCase)]
-    private static partial Regex AllHttpErrors();
 }

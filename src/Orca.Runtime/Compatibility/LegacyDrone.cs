@@ -30,10 +30,6 @@ internal static partial class LegacyDrone
         return http.Total.Plus(all.Since(shortest));
     }
 
-    /// <summary>Returns whether a drone sees no other clients. Since 2.8, each sends the active time of its iterations.</summary>
-    public static bool IsBefore28(ScenarioSnapshot? scenario) =>
-        scenario?.Measured is { Finished: > 0, Actives: 0, OtherClients.Count: 0 };
-
     /// <summary>Reads the facts out of the sample of a failed iteration or step.</summary>
     public static ErrorFacts ReadThrown(string sample)
     {

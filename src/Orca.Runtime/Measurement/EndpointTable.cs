@@ -48,7 +48,7 @@ internal sealed class EndpointTable(Func<string, string> mask)
     {
         name.AppendLiteral(method);
         name.AppendLiteral(" ");
-        if (target is null || address.Port != target.Port || address.IdnHost != target.IdnHost)
+        if (target is null || !Hosts.AreSame(address, target))
         {
             name.AppendLiteral(address.Host);
             if (!address.IsDefaultPort)
@@ -107,7 +107,7 @@ internal sealed class EndpointTable(Func<string, string> mask)
         (text.ContainsAny(Digits) && (!text.ContainsAnyExcept(Number) || (text.Length >= 4 && !text.ContainsAnyExcept(Hexadecimal)))) || IsToken(text);
 
     // Random text has more digits or capitals than words have. Dots are in the names of gRPC services, and in long signed tokens.
-    private static bool IsToken(ReadOnlySpan<char> text)
+    public static bool IsToken(ReadOnlySpan<char> text)
     {
         if (text.Length < 16 || (text.Length < 64 && text.ContainsAny('.', '%', '(')))
         {

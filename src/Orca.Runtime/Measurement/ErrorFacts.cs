@@ -9,6 +9,9 @@ internal record struct ErrorFacts
     /// <summary>The <see cref="Cause"/> of a timeout that the grace has set, for a request that outlived its iteration.</summary>
     public const string NotAwaited = "NotAwaited";
 
+    /// <summary>The <see cref="Cause"/> of a missing response of another client, if there is no other.</summary>
+    public const string OtherClient = "OtherClient";
+
     private const int MaxRequest = 300;
 
     /// <summary>The error's message, or the start of the response's body.</summary>

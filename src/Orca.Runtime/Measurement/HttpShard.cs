@@ -60,15 +60,15 @@ internal sealed class HttpShard(int precision) : HttpMeasurement(precision)
         DownloadMicroseconds += Microseconds(Math.Max(0, request.Total - headers));
         if (request is { Failure.Kind: not Interrupted })
         {
-            Total.RecordIfKnown(request.Status == 0 ? request.Total : -1);
             NotOk.RecordIfKnown(request.Time);
         }
 
-        if (request.Total < 0)
+        if (request.Total < 0 || request is { Status: 0, Failure: null or { Kind: not Interrupted } })
         {
-            Total.RecordIfKnown(request.FirstByte);
-            Unread += request.IsUnread ? 1 : 0;
+            Total.RecordIfKnown(request.Time);
         }
+
+        Unread += request.IsUnread ? 1 : 0;
 
         static long Microseconds(long nanoseconds) => (nanoseconds + 500) / 1_000;
     }

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Orca.Measurement;
 
-/// <summary>Records the requests of other HTTP clients than Orca's, by endpoint. Thread-safe.</summary>
+/// <summary>Records the requests of other clients to other hosts than the target, by endpoint. Thread-safe.</summary>
 /// <remarks>
 /// A lock for each endpoint costs little beside such a request, and keeps these figures out of the shards of all other tests.
 /// </remarks>
@@ -13,13 +13,7 @@ internal sealed class OtherClientRecorder(int precision, NameTable errorKinds, F
 
     public EndpointTable Endpoints { get; } = new(maskName);
 
-    /// <summary>Gets or sets whether such a request has begun.</summary>
-    public bool AreInUse { get; set; }
-
-    /// <summary>
-    /// Records a request, whose total time ends at the response's headers, and whether its failure can fail an iteration.
-    /// </summary>
-    public void Record(MeasuredPart part, in RequestMeasurement request, bool isJudged)
+    public void Record(MeasuredPart part, in RequestMeasurement request)
     {
         var kind = request.Failure is null ? -1 : errorKinds.NumberOf(request.Failure.Kind);
         if (request.Failure is { } failure)
@@ -30,7 +24,7 @@ internal sealed class OtherClientRecorder(int precision, NameTable errorKinds, F
         var row = _rows.GetOrAdd((part, request.Endpoint), static (_, precision) => new(precision), precision);
         lock (row.Lock)
         {
-            row.Record(request, kind, isJudged);
+            row.Record(request, kind);
         }
     }
 
@@ -60,12 +54,10 @@ internal sealed class OtherClientRecorder(int precision, NameTable errorKinds, F
         /// <summary>Gets the failed requests by the number of their error kind.</summary>
         public Dictionary<int, long> Errors { get; } = [];
 
-        public void Record(in RequestMeasurement request, int errorKind, bool isJudged)
+        public void Record(in RequestMeasurement request, int errorKind)
         {
             var http = Measured.Http;
             http.Requests++;
-            Measured.Judged += isJudged ? 1 : 0;
-            http.WaitingMicroseconds += (request.Total + 500) / 1_000;
             if (request.Status == 0)
             {
                 http.Broken++;
@@ -73,7 +65,7 @@ internal sealed class OtherClientRecorder(int precision, NameTable errorKinds, F
             else
             {
                 Count(http.Statuses, request.Status);
-                http.FirstByte.Record(request.Total);
+                http.FirstByte.Record(request.FirstByte);
             }
 
             if (request.GrpcStatus is { } code)
@@ -88,8 +80,8 @@ internal sealed class OtherClientRecorder(int precision, NameTable errorKinds, F
 
             if (request.Failure?.Kind != HttpMeasurement.Interrupted)
             {
-                http.Total.Record(request.Total);
-                http.NotOk.RecordIfKnown(request.Failure is null ? -1 : request.Total);
+                http.Total.Record(request.Time);
+                http.NotOk.RecordIfKnown(request.Failure is null ? -1 : request.Time);
             }
         }
 

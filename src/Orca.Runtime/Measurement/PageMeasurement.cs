@@ -37,7 +37,11 @@ internal sealed record PageMeasurement : IMeasured<PageMeasurement>
         .Text(7, static pages => ref pages.CircuitPage)
         .Parts(8, static pages => pages.Watched)
         .Parts(9, static pages => pages.NamedSteps)
-        .Parts(11, static pages => pages.BlockedForms);
+        .Parts(11, static pages => pages.BlockedForms)
+        .Parts(12, static pages => pages.Logins);
+
+    /// <summary>The requests that ended on a log-in page, by the endpoint that they wanted.</summary>
+    public Dictionary<string, LoginCount> Logins { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>The assets that answered 4xx, by address, with the status as the sample.</summary>
     public Dictionary<string, ErrorCount> MissingAssets { get; init; } = new(StringComparer.Ordinal);
@@ -65,4 +69,17 @@ internal sealed record WatchedStep : IMeasured<WatchedStep>
         .Count(3, static step => ref step.Late);
 
     public static WatchedStep Create(int precision) => new();
+}
+
+/// <summary>How often an endpoint sent a user to a log-in page, and how often the user logged in next.</summary>
+internal sealed record LoginCount : IMeasured<LoginCount>
+{
+    public long Sent;
+    public long LoggedIn;
+
+    public static FigureList<LoginCount> Figures { get; } = new FigureList<LoginCount>()
+        .Count(2, static logins => ref logins.Sent)
+        .Count(3, static logins => ref logins.LoggedIn);
+
+    public static LoginCount Create(int precision) => new();
 }

@@ -43,6 +43,36 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
+    /// <summary>Records a failed iteration that ran to its end, and in which only requests failed.</summary>
+    public void Survived()
+    {
+        lock (_lock)
+        {
+            _work.Survived++;
+        }
+    }
+
+    /// <summary>Records that an iteration which had passed fails by a request that it left behind.</summary>
+    public void FailedLate(string kind, ErrorFacts message, bool isCovered)
+    {
+        lock (_lock)
+        {
+            _work.FailedLate++;
+            Count(_work.Errors, kind, message);
+            Failed(isCovered ? null : kind, message, isInterrupted: false);
+            Survived();
+        }
+    }
+
+    /// <inheritdoc cref="ScenarioMeasurement.Strays"/>
+    public void Stray()
+    {
+        lock (_lock)
+        {
+            _work.Strays++;
+        }
+    }
+
     /// <summary>Records the error of a failed iteration that began in the warm-up, or was interrupted later.</summary>
     public void FailedWithoutTime(string kind, ErrorFacts message)
     {
@@ -111,19 +141,22 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
-    public void FilledPassword()
+    /// <summary>Records a log-in, with the endpoint that has sent the user to it, if any.</summary>
+    public void FilledPassword(int? endpoint)
     {
         lock (_lock)
         {
             Pages.FilledPasswords++;
+            LoginsOf(endpoint)?.LoggedIn += 1;
         }
     }
 
-    public void SentToLogin(string page)
+    public void SentToLogin(string page, int? endpoint)
     {
         lock (_lock)
         {
             Pages.SentToLogin++;
+            LoginsOf(endpoint)?.Sent += 1;
             Pages.LoginPage ??= NameTable.Shorten(mask(page), PageMeasurement.MaxAddress);
         }
     }
@@ -276,13 +309,11 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
         }
     }
 
-    public void GraphQlError(string step, string message)
+    public void CannotWatch()
     {
         lock (_lock)
         {
-            var errors = _work.GraphQlErrors.GetOrAdd(texts.Steps.NameOf(texts.Steps.NumberOf(step)), static () => new(0, null));
-            errors.Count++;
-            errors.Sample ??= NameTable.Shorten(mask(message), ErrorSamples.MaxCharacters);
+            _work.Unwatched = 1;
         }
     }
 
@@ -360,6 +391,9 @@ internal sealed class RareRecorder(int precision, ScenarioTexts texts, Func<stri
             error.Sample = error.Facts.Text;
         }
     }
+
+    private LoginCount? LoginsOf(int? endpoint) =>
+        endpoint is { } number ? Pages.Logins.GetOrAdd(texts.Endpoints.NameOf(number), static () => new()) : null;
 
     private string NameOf(Counted kind, int number) => kind switch
     {

@@ -37,8 +37,17 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>Times from the intended to the actual start of arrivals.</summary>
     public Histogram Lateness = new(precision);
 
-    /// <summary>Unexpected responses from 400 to 499 after which a check passed and none failed, before the user's next request.</summary>
-    public long CheckedRejections;
+    /// <summary>The iterations of <see cref="ResponseOk"/> that failed afterward, by a request that they didn't await.</summary>
+    public long FailedLate;
+
+    /// <summary>The failed iterations that ran to their end, and in which only requests failed.</summary>
+    public long Survived;
+
+    /// <summary>The failed requests that no iteration can be blamed for, and that no threshold covers.</summary>
+    public long Strays;
+
+    /// <summary>1 if .NET kept a drone from watching other clients.</summary>
+    public long Unwatched;
 
     /// <summary>Requests that succeeded while users started before the load.</summary>
     public long AnsweredBeforeLoad;
@@ -74,9 +83,6 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     /// <summary>The active times of the first arrivals, which met no backlog yet.</summary>
     public Histogram FirstArrivals = new(precision);
-
-    /// <summary>The iterations that passed with an unexpected error status, or null. Drones before 2.3 send none.</summary>
-    public RejectedMeasurement? Rejected;
 
     public EdgeMeasurement? Edges;
 
@@ -141,7 +147,6 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(15, static set => set.Metrics)
         .Parts(16, static set => set.Endpoints, inSeries: false)
         .Part(17, static set => ref set.Connections)
-        .Count(18, static set => ref set.CheckedRejections)
         .Parts(19, static set => set.Notes)
         .Count(20, static set => ref set.AnsweredBeforeLoad)
         .Count(21, static set => ref set.InterruptedInPlace)
@@ -162,10 +167,8 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(50, static set => set.Streams)
         .Parts(51, static set => set.Deliveries)
         .Part(52, static set => ref set.Listening)
-        .Part(55, static set => ref set.Rejected)
         .Part(56, static set => ref set.Pages)
         .Part(60, static set => ref set.Tokens)
-        .Parts(61, static set => set.GraphQlErrors)
         .Count(70, static set => ref set.Retried)
         .Highest(71, static set => ref set.ReachedTarget, 1)
         .Text(72, static set => ref set.OtherHost)
@@ -181,7 +184,11 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Count(88, static set => ref set.Paces)
         .Count(89, static set => ref set.Actives)
         .Parts(90, static set => set.OtherClients, inSeries: false)
-        .Part(91, static set => ref set.CongestedTimeouts);
+        .Part(91, static set => ref set.CongestedTimeouts)
+        .Count(92, static set => ref set.FailedLate)
+        .Count(93, static set => ref set.Survived)
+        .Count(94, static set => ref set.Strays)
+        .Highest(95, static set => ref set.Unwatched, 1);
 
     /// <summary>The figures of what began, or never did. They are read last, so that no iteration ends in a snapshot that doesn't contain its start.</summary>
     public static FigureList<ScenarioMeasurement> Starts { get; } = new FigureList<ScenarioMeasurement>()
@@ -195,9 +202,6 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     /// <summary>The errors of iterations, by kind.</summary>
     public Dictionary<string, ErrorCount> Errors { get; init; } = new(StringComparer.Ordinal);
-
-    /// <summary>The responses with GraphQL errors that failed nothing, by step. Drones before 2.6 send none.</summary>
-    public Dictionary<string, ErrorCount> GraphQlErrors { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>The failed iterations that aren't <see cref="Covered"/>, by the kind of their first such failure.</summary>
     public Dictionary<string, ErrorCount> Uncovered { get; init; } = new(StringComparer.Ordinal);
@@ -225,7 +229,7 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public Dictionary<string, EndpointMeasurement> Endpoints { get; init; } = new(StringComparer.Ordinal);
 
-    /// <summary>The requests of other clients than Orca's, by endpoint. No other figure has them. Drones before 2.8 send none.</summary>
+    /// <summary>The requests of other clients to other hosts than the target, by endpoint. No other figure has them.</summary>
     public Dictionary<string, EndpointMeasurement> OtherClients { get; init; } = new(StringComparer.Ordinal);
 
     public Dictionary<string, StreamMeasurement> Streams { get; init; } = new(StringComparer.Ordinal);
@@ -251,6 +255,11 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     }
 
     public long Finished => ResponseOk.Count + ResponseFailed.Count;
+
+    /// <summary>Gets the finished iterations that failed, at once or afterward.</summary>
+    public long Failed => ResponseFailed.Count + Math.Min(FailedLate, ResponseOk.Count);
+
+    public long Passed => Finished - Failed;
 
     public bool IsEmpty => Figures.IsZero(this);
 
@@ -301,23 +310,6 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         since.AddSince(this, earlier);
         return since;
     }
-}
-
-/// <summary>The times that <c>ok</c> statistics leave out of those of the iterations that passed.</summary>
-internal sealed class RejectedMeasurement(int precision) : IMeasured<RejectedMeasurement>
-{
-    public Histogram Response = new(precision);
-
-    public Histogram Service = new(precision);
-
-    public Histogram Active = new(precision);
-
-    public static FigureList<RejectedMeasurement> Figures { get; } = new FigureList<RejectedMeasurement>()
-        .Histogram(2, static times => ref times.Response)
-        .Histogram(3, static times => ref times.Service)
-        .Histogram(4, static times => ref times.Active);
-
-    public static RejectedMeasurement Create(int precision) => new(precision);
 }
 
 /// <summary>How often a check passed and failed.</summary>

@@ -21,6 +21,7 @@ internal static class PlanFile
         var problems = new PlanProblems();
         var warnings = new LayerWarnings();
         var secrets = new DeclaredSecrets(options.PlanOfPackage);
+        var hasGivenTarget = false;
         var merged = new PlanNode(JsonValueKind.Object, new PlanSource("the plan", -1, 0));
         foreach (var (order, layer) in layers.Index())
         {
@@ -32,6 +33,7 @@ internal static class PlanFile
                 }
 
                 secrets.Add(root);
+                hasGivenTarget |= (layer.IsOverride || layer.IsEnvironment) && root.Find("target") is not null;
                 var before = merged;
                 merged = PlanMerge.Merge(merged, root, "", problems);
                 warnings.Add(before, merged, layer);
@@ -54,6 +56,7 @@ internal static class PlanFile
         {
             Warnings = warnings.Find(plan, chosen),
             IgnoredInput = Join(" ", layers.Select(layer => layer.Warning).OfType<string>()),
+            HasGivenTarget = hasGivenTarget,
             Environments = Join(", ", layers.Where(layer => layer.IsEnvironment).Select(layer => Path.GetFileName(layer.Name))),
         };
         return ScenarioChoice.Keep(secrets.MarkReplacements(plan), chosen);

@@ -105,6 +105,9 @@ public sealed record RunPlan
     /// <summary>Gets the sentences about files and variables that the run ignores, or null. The result begins with them.</summary>
     internal string? IgnoredInput { get; init; }
 
+    /// <summary>Gets whether the target comes from outside the test, such as from <c>--target</c> or an environment.</summary>
+    internal bool HasGivenTarget { get; init; }
+
     /// <summary>Gets the files or names of the environments that were applied, in order, or null.</summary>
     internal string? Environments { get; init; }
 

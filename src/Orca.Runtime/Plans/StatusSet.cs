@@ -2,13 +2,30 @@ using System.Globalization;
 
 namespace Orca.Plans;
 
-/// <summary>The error statuses that a test expects, with one bit for each.</summary>
-internal readonly record struct StatusSet(UInt128 ClientErrors, UInt128 ServerErrors, int Grpc)
+/// <summary>The outcomes of requests that a test expects, with one bit for each.</summary>
+internal readonly record struct StatusSet(UInt128 ClientErrors, UInt128 ServerErrors, int Grpc, int Others = 0)
 {
-    public const string Advice = "Write a status from 100 to 599, a class such as 4xx, or a gRPC status such as grpc:NotFound.";
+    /// <summary>Names a request that is canceled, or times out.</summary>
+    public const string Timeout = "timeout";
 
-    public static StatusSet operator |(StatusSet left, StatusSet right) =>
-        new(left.ClientErrors | right.ClientErrors, left.ServerErrors | right.ServerErrors, left.Grpc | right.Grpc);
+    /// <summary>Names a request without a complete response, for whatever reason.</summary>
+    public const string NoResponse = "no-response";
+
+    public const string GraphQl = "graphql";
+
+    public const string Advice =
+        $"Write a status from 100 to 599, a class such as 4xx, a gRPC status such as grpc:NotFound, {Timeout}, {NoResponse}, or {GraphQl}.";
+
+    // The lower bits of Others are the redirects, from 300 to 308.
+    private const int RedirectBits = (1 << 9) - 1;
+    private const int TimeoutBit = 1 << 9;
+    private const int NoResponseBit = 1 << 10;
+    private const int GraphQlBit = 1 << 11;
+
+    public bool ContainsGraphQl => (Others & GraphQlBit) != 0;
+
+    public static StatusSet operator |(StatusSet left, StatusSet right) => new(
+        left.ClientErrors | right.ClientErrors, left.ServerErrors | right.ServerErrors, left.Grpc | right.Grpc, left.Others | right.Others);
 
     /// <exception cref="ArgumentException">A number isn't a status.</exception>
     public static StatusSet Of(ReadOnlySpan<int> statuses)
@@ -34,13 +51,25 @@ internal readonly record struct StatusSet(UInt128 ClientErrors, UInt128 ServerEr
         return set;
     }
 
-    /// <summary>Reads <c>404</c>, <c>5xx</c>, <c>grpc:NotFound</c>, or <c>grpc:*</c>. Returns null for any other text.</summary>
+    /// <summary>Reads <c>404</c>, <c>5xx</c>, <c>grpc:NotFound</c>, <c>grpc:*</c>, or a word above. Returns null for any other text.</summary>
     public static StatusSet? Parse(ReadOnlySpan<char> text)
     {
         if (text.StartsWith(GrpcStatus.Prefix, StringComparison.OrdinalIgnoreCase))
         {
             var name = text[GrpcStatus.Prefix.Length..];
             return name is "*" ? new(0, 0, ~0) : GrpcStatus.CodeOf(name) is { } code ? new(0, 0, 1 << code) : null;
+        }
+
+        var word = text switch
+        {
+            Timeout => TimeoutBit,
+            NoResponse => NoResponseBit | TimeoutBit,
+            GraphQl => GraphQlBit,
+            _ => 0,
+        };
+        if (word != 0)
+        {
+            return new(0, 0, 0, word);
         }
 
         return text is [var digit, 'x' or 'X', 'x' or 'X'] ? OfClass(digit - '0', UInt128.MaxValue)
@@ -53,11 +82,16 @@ internal readonly record struct StatusSet(UInt128 ClientErrors, UInt128 ServerEr
 
     public bool ContainsGrpc(int code) => ((Grpc >> code) & 1) != 0;
 
+    public bool ContainsRedirect(int status) => status is >= 300 and <= 308 && ((Others >> (status - 300)) & 1) != 0;
+
+    public bool ContainsMissing(bool isTimeout) => (Others & (isTimeout ? TimeoutBit : NoResponseBit)) != 0;
+
     private static StatusSet? OfCode(int status) => OfClass(status / 100, UInt128.One << (status % 100));
 
     private static StatusSet? OfClass(int hundreds, UInt128 bits) => hundreds switch
     {
-        1 or 2 or 3 => default(StatusSet),
+        1 or 2 => default(StatusSet),
+        3 => new(0, 0, 0, (int)(bits & RedirectBits)),
         4 => new(bits, 0, 0),
         5 => new(0, bits, 0),
         _ => null,

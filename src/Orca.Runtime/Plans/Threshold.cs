@@ -44,9 +44,6 @@ public sealed record Threshold
     /// <summary>Gets whether <see cref="Step"/> means the endpoint, although a step has the same name.</summary>
     internal bool IsOfEndpoint { get; init; }
 
-    /// <summary>Gets whether <see cref="Step"/> means the requests of other clients, although Orca's own have the same name.</summary>
-    internal bool IsOfOtherClients { get; init; }
-
     /// <summary>Gets whether the threshold is about how often its iterations, step, or endpoint failed.</summary>
     internal bool CountsFailures =>
         Statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false };

@@ -34,7 +34,7 @@ public sealed record EndpointStatistics
     /// <summary>Gets the durations that the target gave in <c>Server-Timing</c> headers, by name.</summary>
     public ImmutableArray<ServerTiming> ServerTimings { get; init; } = [];
 
-    /// <summary>Gets whether these are requests of other clients that can't fail a run: to another host, or in the background.</summary>
+    /// <summary>Gets whether these are requests of other clients that can't fail a run, because they went to another host.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyShown { get; init; }
 
@@ -46,10 +46,7 @@ public sealed record EndpointStatistics
         Create(set.Endpoints, set.Precision, seconds, names);
 
     internal static ImmutableArray<EndpointStatistics> OfOtherClients(ScenarioMeasurement set, double seconds) =>
-    [
-        .. Create(set.OtherClients, set.Precision, seconds, names: null)
-            .Select(row => row with { OnlyShown = set.OtherClients.GetValueOrDefault(row.Name)?.Judged == 0 }),
-    ];
+        [.. Create(set.OtherClients, set.Precision, seconds, names: null).Select(row => row with { OnlyShown = true })];
 
     /// <summary>Returns the name of other clients' requests where they stand among the endpoints.</summary>
     internal static string NameOtherClients(string endpoint) => $"{endpoint} (other clients)";

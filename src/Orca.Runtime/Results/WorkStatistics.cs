@@ -61,7 +61,7 @@ public sealed record WorkStatistics
     /// <summary>Gets the service times of finished iterations, measured from their actual start.</summary>
     public TimeStatistics? Service { get; init; }
 
-    /// <summary>Gets the response times of iterations that passed without an unexpected error status.</summary>
+    /// <summary>Gets the response times of iterations that had passed when they ended.</summary>
     public TimeStatistics? ResponseOk { get; init; }
 
     /// <summary>Gets the response times of iterations that failed.</summary>
@@ -80,8 +80,8 @@ public sealed record WorkStatistics
     public ImmutableArray<EndpointStatistics> Endpoints { get; init; } = [];
 
     /// <summary>
-    /// Gets the requests of other HTTP clients than Orca's, by endpoint; <see langword="null"/> if there were none, and for all scenarios
-    /// together. Their times end at the response's headers and count as waiting, and their bytes are unknown.
+    /// Gets the requests of other HTTP clients than Orca's to other hosts than the target, by endpoint; <see langword="null"/> if there were
+    /// none, and for all scenarios together. A report of 2.8 also has those to the target here, timed to the response's headers.
     /// </summary>
     public ImmutableArray<EndpointStatistics>? OtherClients { get; init; }
 
@@ -118,8 +118,8 @@ public sealed record WorkStatistics
         {
             Started = set.Started,
             Finished = set.Finished,
-            Ok = set.ResponseOk.Count,
-            Failed = set.ResponseFailed.Count,
+            Ok = set.Passed,
+            Failed = set.Failed,
             Dropped = set.Dropped,
             Missed = set.Missed,
             Interrupted = set.Interrupted,
@@ -130,7 +130,7 @@ public sealed record WorkStatistics
             Active = set.Thinking is null ? null : TimeStatistics.Create(set.Active(), withBuckets),
             Response = TimeStatistics.Create(set.ResponseOk.Plus(set.ResponseFailed), withBuckets),
             Service = TimeStatistics.Create(set.ServiceOk.Plus(set.ServiceFailed), withBuckets),
-            ResponseOk = TimeStatistics.Create(set.Rejected is { } rejected ? set.ResponseOk.Since(rejected.Response) : set.ResponseOk),
+            ResponseOk = TimeStatistics.Create(set.ResponseOk),
             ResponseFailed = TimeStatistics.Create(set.ResponseFailed),
             Lateness = TimeStatistics.Create(set.Lateness, withBuckets),
             Errors = ErrorStatistics.Create(set.Errors),

@@ -46,6 +46,7 @@ internal sealed partial class Leader
             Changes = [],
             Warnings = prepared.Plan.Warnings.IsEmpty ? null : prepared.Plan.Warnings,
             IgnoredInput = prepared.Plan.IgnoredInput,
+            HasGivenTarget = prepared.Plan.HasGivenTarget ? true : null,
         };
         _version = RunVersion.NextTerm(0, _options.Random);
         var (tried, failingFor) = (_options.Clock.GetTimestamp(), TimeSpan.Zero);

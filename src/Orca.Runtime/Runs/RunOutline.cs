@@ -16,6 +16,7 @@ internal static class RunOutline
         {
             Warnings = document.Warnings ?? plan.Warnings,
             IgnoredInput = document.IgnoredInput ?? plan.IgnoredInput,
+            HasGivenTarget = document.HasGivenTarget ?? plan.HasGivenTarget,
         },
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
         Drones = [.. document.FirstEntries.Where(entry => entry.State != RosterState.Dropped)

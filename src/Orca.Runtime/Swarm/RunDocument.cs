@@ -114,6 +114,9 @@ internal sealed record RunDocument
     /// <summary>The sentences about input that the run ignores, or null.</summary>
     public string? IgnoredInput { get; init; }
 
+    /// <summary>True if the plan's target comes from outside the test, which its file doesn't say. Otherwise null.</summary>
+    public bool? HasGivenTarget { get; init; }
+
     /// <summary>How the teardown of the program that leads the run failed, or null.</summary>
     public PartFailure? TearDownFailure { get; init; }
 

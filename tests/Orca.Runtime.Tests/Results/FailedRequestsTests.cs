@@ -23,35 +23,33 @@ public sealed class FailedRequestsTests
     private ScenarioRecorder Api => _drone[0];
 
     [Fact]
-    public void Finish_MostRequestsRejected_Fails()
+    public void Finish_RequestsFailInTheBackground_Fails()
     {
         Send(109, "POST /login", 200);
         Send(235, "GET /posts/#", 401);
+        Stray(235);
 
         var report = Finish("api errors < 1%");
 
         Assert.Equal(Verdict.Failed, report.Verdict);
         Assert.Equal(
-            "235 of 344 requests (68.3%) failed: GET /posts/{id} returned 401. Check the login or the token that the test sends. If the test expects this status, call user.Expect(401) first.",
+            "235 of 344 requests (68.3%) failed: GET /posts/{id} returned 401. Check the login or the token that the test sends. If the test expects this status, add --set http.expect=401.",
             report.Sentence.ToString());
     }
 
     [Theory]
-    [InlineData(50, null, Verdict.Failed, false)]
-    [InlineData(51, null, Verdict.Passed, true)]
-    [InlineData(0, "api http.errors < 95%", Verdict.Passed, false)]
-    [InlineData(0, "api/'GET /gone' http.errors <= 100", Verdict.Passed, false)]
-    [InlineData(0, "api/'GET /' http.errors < 1%", Verdict.Failed, false)]
-    [InlineData(100, "swarm http.errors < 0.5", Verdict.Failed, false)]
-    public void Finish_MostRequestsRejected_ChecksAndThresholdsDecide(int wereChecked, string? threshold, Verdict verdict, bool isWarning)
+    [InlineData(1, Verdict.Passed, true)]
+    [InlineData(2, Verdict.Failed, false)]
+    public void Finish_Strays_MayBeOnePercentOfTheRequests(int strays, Verdict verdict, bool isWarning)
     {
-        Send(10, "GET /", 200);
-        Send(100, "GET /gone", 404);
-        Api.RejectionsChecked(Part, wereChecked);
+        Send(100 - strays, "GET /", 200);
+        Send(strays, "GET /gone", 404);
+        Stray(strays);
 
-        var report = Finish(threshold);
+        var report = Finish();
 
-        Assert.Equal((verdict, isWarning, "100 of 110 requests (90.9%) failed: GET /gone returned 404."), (report.Verdict, report.Sentence.IsWarning, report.Sentence.Text));
+        Assert.Equal((verdict, isWarning), (report.Verdict, report.Sentence.IsWarning));
+        Assert.Equal($"{strays} of 100 requests ({strays}%) failed: GET /gone returned 404.", report.Sentence.Text);
     }
 
     [Fact]
@@ -74,16 +72,12 @@ public sealed class FailedRequestsTests
         Assert.DoesNotContain("<p>None.</p>", page, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(200, 401)]
-    [InlineData(200, 503)]
-    [InlineData(301, 404)]
-    public void Finish_OnlyLoginsOrRedirectsSucceed_Fails(int first, int then)
+    [Fact]
+    public void Finish_OnlyLoginsSucceed_Fails()
     {
-        Send(first == 200 ? 200 : 0, "POST /login", first);
+        Send(200, "POST /login", 200);
         Api.LoadBegins();
-        Send(first == 200 ? 0 : 100, "GET /old", first);
-        Send(100, "GET /", then);
+        Send(100, "GET /", 503);
 
         Assert.Equal(Verdict.Failed, Finish().Verdict);
     }
@@ -339,6 +333,8 @@ public sealed class FailedRequestsTests
             Api.Request(Part, Request(numbered) with { Status = status, GrpcStatus = grpc, FirstByte = 1_000_000, Total = 2_000_000, Failure = failure });
         }
     }
+
+    private void Stray(int count) => Enumerable.Range(0, count).ToList().ForEach(_ => Api.Rare.Stray());
 
     private RunReport Finish(string? threshold = null, int failed = 0, string? error = null, ErrorFacts message = default)
     {

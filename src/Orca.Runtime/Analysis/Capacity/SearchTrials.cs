@@ -34,7 +34,7 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
 
         if (judged.Verdict == Verdict.Passed)
         {
-            var remarks = report.Remarks.Where(one => one.Code is "threshold-ambiguous" or GraphQlErrors.Name or PartRules.InputIgnored);
+            var remarks = report.Remarks.Where(one => one.Code is "threshold-ambiguous" or PartRules.InputIgnored);
             _warnings = [.. remarks.DistinctBy(remark => remark.Code).Select(remark => Phrases.Join(remark.Text, remark.Advice))];
         }
 

@@ -119,7 +119,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             return trial with { Verdict = Verdict.Invalid, Reason = limit.Text, MetLimit = limit.Owner };
         }
 
-        var reasons = report.Reasons.Select(found => Weigh(found, trial, report)).Append(FindRejections(report));
+        var reasons = report.Reasons.Select(found => Weigh(found, trial, report));
         var grown = (report.Queues ?? []).Where(queue => queue.IsGrowing).Select(DescribeGrowth).FirstOrDefault();
         var reason = reasons.Append(grown).OfType<VerdictReason>().MaxBy(found => found.Verdict);
         return trial with
@@ -190,29 +190,6 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             new() { Verdict = Verdict.Failed, Text = $"{close.Subject} was {Figures.Value(close)}." },
         _ => reason,
     };
-
-    // A status such as 429 doesn't fail an iteration, but a target that rejects requests doesn't take them.
-    private VerdictReason? FindRejections(RunReport report)
-    {
-        var overall = Conditions.Where(condition => condition.Step is null).ToLookup(condition => condition.Statistic.Kind);
-        var failures = Failures.Of(report.Scenarios[0]);
-        var others =
-            RequestText.OtherClients(report).Where(row => !row.OnlyShown && !IsLimited(row.Name)).Select(row => row.Http).ToList();
-        var ofOthers = FailureShare.Sum(others.Select(http => new FailureShare(http.Failed, http.Requests)));
-        var own = overall.Contains(StatisticKind.HttpErrors) ? default : failures[new(FailureSource.Requests)];
-        return Check(own, "the requests", RequestText.OfSteps(report)) ?? Check(ofOthers, "the requests of other clients", others);
-
-        bool IsLimited(string endpoint) =>
-            Conditions.Any(limit => limit.Step == endpoint && (limit.CountsFailures || limit.Statistic.Kind == StatisticKind.HttpErrors));
-
-        VerdictReason? Check(FailureShare requests, string what, IEnumerable<HttpStatistics> sent)
-        {
-            var allowed = overall[StatisticKind.Errors].Select(limit => limit.InPercent ? limit.Value * requests.All : limit.Value)
-                .DefaultIfEmpty(FailedWork.DefaultLimit * requests.All).Min();
-            var text = $"{Figures.Percent(requests.Share)} of {what} failed ({RequestText.ListResponses(sent)}).";
-            return requests.Failed <= allowed ? null : new() { Verdict = Verdict.Failed, Text = text };
-        }
-    }
 
     [GeneratedRegex(@"^swarm\s+", RegexOptions.IgnoreCase)]
     private static partial Regex SwarmPrefix();

@@ -23,18 +23,13 @@ internal static class ComparisonWarnings
         return comparison.Warn(
         [
             DescribeStatuses(comparison),
-            Quote(comparison.Candidate, GraphQlErrors.Name, "In a run of the new build, "),
-            Quote(comparison.Baseline, GraphQlErrors.Name, "In a run of the baseline, "),
-            Quote(comparison.Candidate, PartRules.InputIgnored, ""),
+            comparison.Candidate.SelectMany(run => run.Remarks).FirstOrDefault(remark => remark.Code == PartRules.InputIgnored)?.Text,
             .. comparison.ExitCode == ExitCode.Passed ? ComparisonWording.ListFailedRuns(comparison) : [],
         ]);
     }
 
     /// <summary>Returns whether a run's own warning is one of these, and so needs no note.</summary>
-    public static bool Cover(RunSentence sentence) => sentence.Code is GraphQlErrors.Name or PartRules.InputIgnored;
-
-    private static string? Quote(IEnumerable<RunReport> runs, string code, string start) =>
-        runs.SelectMany(run => run.Remarks).FirstOrDefault(remark => remark.Code == code) is { } found ? start + found.Text : null;
+    public static bool Cover(RunSentence sentence) => sentence.Code is PartRules.InputIgnored;
 
     private static string? DescribeStatuses(RunComparison comparison)
     {

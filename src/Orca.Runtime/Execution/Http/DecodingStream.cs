@@ -50,6 +50,28 @@ internal sealed class DecodingStream(Stream encoded, string encoding) : ForwardS
         return unknown is null ? encodings : [];
     }
 
+    /// <summary>Removes the encodings from a body in memory. Returns null if that fails, or gives more than some bytes.</summary>
+    public static ArraySegment<byte>? Decode(ArraySegment<byte> body, IEnumerable<string> encodings, int maxLength)
+    {
+        using var decoded = encodings.Select(name => name.ToLowerInvariant()).Where(name => name != "identity").Reverse()
+            .Aggregate((Stream)new MemoryStream([.. body]), (inner, name) => new DecodingStream(inner, name));
+        using var plain = new MemoryStream();
+        var chunk = new byte[16 * 1024];
+        try
+        {
+            while (plain.Length <= maxLength && Blocking.Wait(decoded.ReadAsync(chunk, 0, chunk.Length)) is > 0 and var read)
+            {
+                plain.Write(chunk, 0, read);
+            }
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+
+        return plain.Length > maxLength ? null : new(plain.GetBuffer(), 0, (int)plain.Length);
+    }
+
     public override int Read(Span<byte> buffer) => throw new NotSupportedException();
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)

@@ -14,7 +14,7 @@ namespace Orca.Execution.Http;
 /// A request allocates only the task that is returned: this class keeps the state that an async method would allocate, and creates
 /// its continuations once.
 /// </remarks>
-internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadPoolWorkItem
+internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadPoolWorkItem, IMeteredRequest
 {
     public const int MaxRedirects = 50;
 
@@ -44,7 +44,6 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     private string? _ownCookies;
     private CancellationToken _ct;
     private int _redirects;
-    private (Uri Address, bool IsGet) _beforeRedirects;
     private bool _isDirect;
     private bool _hasResent;
 
@@ -65,6 +64,9 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         return result;
     }
 
+    public static bool HasNoBody(HttpRequestMessage request, HttpResponseMessage response) =>
+        request.Method == HttpMethod.Head || response.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.NotModified;
+
     /// <summary>Runs the stage that is next: the start of the request, or the return of its response.</summary>
     public void Execute()
     {
@@ -82,7 +84,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     /// <summary>Records the request when the test has read a long body to the end.</summary>
     public void BodyEnded()
     {
-        _meter.Ended(isEndlessRedirect: false);
+        _meter.Ended();
         if (http.TryTakeBack(_meter))
         {
             Reset();
@@ -238,7 +240,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     /// <summary>Begins to read a body into memory. Returns null if the test is to read it.</summary>
     private Task? BeginBody(HttpRequestMessage request, HttpResponseMessage response)
     {
-        if (request.Method == HttpMethod.Head || response.StatusCode is HttpStatusCode.NoContent or HttpStatusCode.NotModified)
+        if (HasNoBody(request, response))
         {
             return Task.CompletedTask;
         }
@@ -248,18 +250,14 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         // With the setting, short bodies are dropped too, so that a test doesn't work only until a body grows.
         var isDiscarded = _scenario.Settings.DiscardBodies && response.IsSuccessStatusCode
             && request is not UserRequest && request.Options.TryGetValue(DiscardsBody, out _);
-        if (!isDiscarded && encodings.Length == 0 && _meter.Messages is null
+        if (!isDiscarded && encodings.Length == 0 && _meter is { Messages: null, ChecksGraphQl: false }
             && response.Content.Headers.ContentLength is <= MaxShortBody and long length)
         {
             _meter.ShortLength = length;
             return response.Content.LoadIntoBufferAsync(_ct);
         }
 
-        var keepsStart = _meter.HasErrorStatus || user.Load.Recorder.HasTranscript || user.Load.StartWatch.Watches(user);
-        var body = new ResponseBody(response.Content, encodings, keepsStart)
-        {
-            Messages = _meter.Messages,
-        };
+        var body = _meter.WrapBody(encodings);
         var isLeftOpen = http.LeavesEventsOpen && body.Messages is { Measured: not null };
         if (isDiscarded || ((isLeftOpen || request is UserRequest { NeedsBody: false }) && response.IsSuccessStatusCode))
         {
@@ -267,8 +265,8 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             body.IsLeftOpen = isLeftOpen;
         }
 
-        response.Content = _meter.Body = body;
-        return _meter.HasErrorStatus || _meter.IsTrailersOnly ? body.LoadStartAsync(response, MaxErrorBody, _ct) : null;
+        var isShortResult = _meter.ChecksGraphQl && body.Headers.ContentLength <= MaxShortBody;
+        return _meter.HasErrorStatus || _meter.IsTrailersOnly || isShortResult ? body.LoadStartAsync(response, MaxErrorBody, _ct) : null;
     }
 
     [SuppressMessage("Usage", "VSTHRD002", Justification = "Called when the task has completed.")]
@@ -308,17 +306,15 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         // A long body of a redirect is never read.
         if (_loading is not null || to is not null)
         {
-            _meter.Ended(isEndless);
+            _meter.Ended();
         }
 
         if (to is null || isEndless)
         {
             Charsets.MakeReadable(response.Content, _meter.ContentType);
-            NoteLoginPage(request, response);
             return false;
         }
 
-        _beforeRedirects = _redirects == 0 ? (request.RequestUri!, request.Method == HttpMethod.Get) : _beforeRedirects;
         response.Dispose();
         _scenario.CheckAddress(to);
         _ownCookies = Origins.AreSame(request.RequestUri!, to) ? _ownCookies : null;
@@ -328,22 +324,6 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         (request as UserRequest)?.OnRedirect?.Invoke((UserRequest)request);
         _redirects++;
         return true;
-    }
-
-    private void NoteLoginPage(HttpRequestMessage request, HttpResponseMessage response)
-    {
-        // Orca.Pages watches its own redirects, and also reads the page.
-        if (_redirects == 0 || !response.IsSuccessStatusCode || request is UserRequest and ({ OnRedirect: { } } or { IsAsset: true }))
-        {
-            return;
-        }
-
-        var (first, wasGet) = _beforeRedirects;
-        var reached = request.RequestUri!;
-        if (LoginAddresses.IsOfSession(reached) && LoginAddresses.WasSentToLogin(first, reached, isPathEnough: wasGet))
-        {
-            http.Pages.RedirectedToLogin(reached);
-        }
     }
 
     private void Complete()
@@ -389,13 +369,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
 
     private void Fail(Exception failure, bool hasMetClose = false)
     {
-        // If a gRPC client ends a call while it writes a message, the body throws the call's status instead of the cancellation.
-        var isEndedCall = _meter.Messages is not null
-            && ErrorKind.From(failure) is "RpcException.Cancelled" or "RpcException.DeadlineExceeded";
-        var cause = isEndedCall ? new OperationCanceledException() : failure;
-        _meter.Messages?.Broke(cause, _ct);
-        _meter.Broke(cause, hasMetClose);
-        _meter.Returned();
+        _meter.Failed(failure, hasMetClose);
         _response?.Dispose();
         var result = _result;
         Reset();

@@ -10,6 +10,11 @@ internal static class OtherClientWatch
 
     private static readonly Lazy<HttpEvents> Events = new(() => new(_ => UserLoop.Current?.Load.WatchesOtherClients == true, Take));
 
+    /// <summary>Gets whether .NET raises its events. Its switch for trace headers turns them off for the whole process.</summary>
+    public static bool CanSee => AppContext.TryGetSwitch("System.Net.Http.EnableActivityPropagation", out var isOn)
+        ? isOn
+        : Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_HTTP_ENABLEACTIVITYPROPAGATION")?.ToUpperInvariant() is not ("0" or "FALSE");
+
     /// <summary>Begins to listen, for as long as the process lives.</summary>
     public static void Start() => _ = Events.Value;
 
@@ -19,13 +24,15 @@ internal static class OtherClientWatch
         {
             case HttpEvents.Request:
                 var request = HttpEvents.Read<HttpRequestMessage>(data, "Request");
-                Running.Value = request is { RequestUri.IsAbsoluteUri: true } ? new(UserLoop.Current!, request) : null;
+                Running.Value = request is { RequestUri.IsAbsoluteUri: true } && UserLoop.Current is { IsMuted: false } user
+                    ? new(user, request)
+                    : null;
                 break;
             case HttpEvents.Exception:
                 Running.Value?.Error = HttpEvents.Read<Exception>(data, "Exception");
                 break;
             default:
-                Running.Value?.End(HttpEvents.Read<HttpResponseMessage>(data, "Response"));
+                Running.Value?.Returned(HttpEvents.Read<HttpResponseMessage>(data, "Response"));
                 break;
         }
     }

@@ -14,9 +14,7 @@ internal sealed class RecentRequests(UserHttp http)
 
     private Ring _ring;
     private ImmutableArray<Request> _failed = [];
-    private Request[]? _others;
     private int _added;
-    private int _addedOthers;
     private bool _hasRedirected;
     private (string? Authorization, string? Cookie) _ofOtherOrigin;
 
@@ -28,13 +26,6 @@ internal sealed class RecentRequests(UserHttp http)
         var body = HasLongBody(request) ? null : request.Content;
         _ring[Interlocked.Increment(ref _added) & (Capacity - 1)] = new(request.RequestUri, request.Headers, body);
     }
-
-    /// <summary>
-    /// Adds a request of another client, without its body. Those have their own places, so they displace none of Orca's.
-    /// </summary>
-    public void AddOther(HttpRequestMessage request) =>
-        (_others ??= new Request[Capacity])[Interlocked.Increment(ref _addedOthers) & (Capacity - 1)] =
-            new(request.RequestUri, request.Headers, null);
 
     /// <summary>Keeps the last requests until the iteration ends, because the message of a failure is recorded only then.</summary>
     public void KeepLast()
@@ -64,7 +55,6 @@ internal sealed class RecentRequests(UserHttp http)
 
     public void Clear()
     {
-        _others = null;
         if (_added != 0 || !_failed.IsEmpty)
         {
             (_ring, _failed, _added, _hasRedirected, _ofOtherOrigin) = (default, [], 0, false, default);
@@ -123,7 +113,7 @@ internal sealed class RecentRequests(UserHttp http)
     }
 
     private HashSet<string> FindSecrets(bool withCookies, Request own = default) =>
-        FindSecrets(withCookies, [own, .. _ring, .. _failed, .. _others ?? []], _ofOtherOrigin);
+        FindSecrets(withCookies, [own, .. _ring, .. _failed], _ofOtherOrigin);
 
     private HashSet<string> FindSecrets(bool withCookies, IEnumerable<Request> requests,
         (string? Authorization, string? Cookie) ofOtherOrigin)

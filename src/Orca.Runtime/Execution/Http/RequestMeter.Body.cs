@@ -27,7 +27,8 @@ internal sealed partial class RequestMeter
     {
         lock (Ending)
         {
-            RecordRead(isComplete: !IsRecorded && Body!.Bytes == Body.Headers.ContentLength);
+            // A decoder stops at the end of its data, without asking whether more follows.
+            RecordRead(isComplete: !IsRecorded && (Body!.Bytes == Body.Headers.ContentLength || (Body.Bytes > 0 && Body.IsEncoded && IsWatched)));
         }
     }
 
@@ -37,7 +38,8 @@ internal sealed partial class RequestMeter
         lock (Ending)
         {
             // A stream may have no end, so the test or the run may end it. A body that the client buffers must have one.
-            if (failure is OperationCanceledException && (user.IsCut || IsOpenEnded) && (_isCarrier || !IsClients(ct)) && !AwaitsReply)
+            var mayEnd = IsOpenEnded || (user.IsCut && Body?.IsCopied != true);
+            if (failure is OperationCanceledException && mayEnd && (_isCarrier || !IsClients(ct)) && !AwaitsReply)
             {
                 RecordRead(isComplete: false);
                 return;
@@ -53,7 +55,10 @@ internal sealed partial class RequestMeter
         // A WebSocket is recorded, but listed as unread until it ends.
         if (!IsRecorded || HttpStream.IsWebSocket(_request!, _response!))
         {
-            RecordResponse(isComplete ? Elapsed : -1);
+            // The test has waited for the part that it read, and a parser can stop just before the end.
+            var hasReadPart = _hasWaitedForBody && !IsOpenEnded && Body!.Bytes > 0;
+            var isTimed = isComplete || hasReadPart;
+            RecordResponse(isTimed && Body!.Bytes > 0 ? _clock.Nanoseconds(_lastRead - _began) : isTimed ? Elapsed : -1, isComplete);
             http.RemoveUnread(this);
         }
     }

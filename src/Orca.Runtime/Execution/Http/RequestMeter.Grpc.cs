@@ -37,9 +37,6 @@ internal sealed partial class RequestMeter
     private bool AwaitsReply => !IsRecorded && IsGrpc && _hasWaitedForBody && LacksReply && !IsReplyTooLarge && !IsOvertaken
         && !user.Streams.HasListened && !IsCanceledAsExpected && !_expected.ContainsGrpc(GrpcDeadlineExceeded);
 
-    // A test catches the exception that ends a stream, and would swallow this one too.
-    private bool IsRefusedStream(string errorKind) => errorKind == "grpc:Unavailable" && Messages is { IsEmptyStream: true };
-
     /// <summary>Records a call that its client ended before any headers, if the call was sent, and the test expects that end.</summary>
     private bool TryRecordExpectedEnd(Exception failure)
     {
@@ -50,7 +47,7 @@ internal sealed partial class RequestMeter
             return true;
         }
 
-        var wasSent = Messages is not null && _attempts > 0;
+        var wasSent = Messages is not null && (_attempts > 0 || IsWatched);
         if (!wasSent || _response is not null || failure is not OperationCanceledException || IsCutByRun || !IsBeforeTimeout)
         {
             return false;

@@ -6,14 +6,17 @@ namespace Orca.Execution.Http;
 internal sealed partial class RequestMeter
 {
     /// <summary>Gets the request while it is under way, unless it carries a stream of the test. Thread-safe.</summary>
-    public HttpRequestMessage? Pending => _isCarrier || (IsRecorded && Body is not null) ? null : _request;
+    public HttpRequestMessage? Pending => _isCarrier || IsOfOtherHost || (IsRecorded && Body is not null) ? null : _request;
 
     /// <summary>Gets whether the request has outlived its iteration.</summary>
     public bool IsLate => http.Outcomes.HasEnded(_owner);
 
     /// <summary>Gets whether the request is a stream, which need not end. Thread-safe.</summary>
     public bool IsStream => Messages is { } messages
-        && (messages.Measured is not null || _request?.Content is CountingContent { IsSending: true, IsInFirstMessage: false });
+        && (messages.Measured is not null || _counted is { IsSending: true, IsInFirstMessage: false });
+
+    /// <summary>Gets whether a client is reading the whole body, so that the request can outlive its iteration.</summary>
+    public bool IsDownloading => Body is { IsCopied: true } && !IsOpenEnded;
 
     // A request that is given up after a whole grace has timed out, like that of a stop.
     private bool HadItsTime => _clock.Duration(_clock.Now - _began) >= user.Load.CleanUpTime;
@@ -33,7 +36,7 @@ internal sealed partial class RequestMeter
 
     // A timer can fire a little early.
     private bool IsBeforeTimeout =>
-        http.Client.Timeout == Timeout.InfiniteTimeSpan || _clock.Duration(_clock.Now - _began) < 0.9 * http.Client.Timeout;
+        TimeLimit == Timeout.InfiniteTimeSpan || _clock.Duration(_clock.Now - _began) < 0.9 * TimeLimit;
 
     /// <summary>Records a pending request that nobody waits for anymore. Its exchange may end meanwhile, on another thread.</summary>
     public void GiveUp()
@@ -46,10 +49,11 @@ internal sealed partial class RequestMeter
         var kind = HadItsTime && !IsStream && !user.IsInterrupted ? nameof(TimeoutException) : HttpMeasurement.Interrupted;
         var message = NoResponse;
         using var secrets = http.Recent.Hide(request, true);
+        var failure = new RequestFailure(kind, RequestText.Name(request), () => message, Describe);
         var measured = new RequestMeasurement(_step, FindEndpoint(request))
         {
             Total = Elapsed,
-            Failure = new(kind, RequestText.Name(request), () => message, Describe) { Cause = IsLate ? ErrorFacts.NotAwaited : null },
+            Failure = IsExpectedMissing(kind) ? null : failure with { Cause = IsLate ? ErrorFacts.NotAwaited : null },
         };
         Count(measured);
         if (user.Load.Recorder.HasTranscript)

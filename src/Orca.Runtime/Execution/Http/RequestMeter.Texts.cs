@@ -6,6 +6,11 @@ namespace Orca.Execution.Http;
 /// <summary>How a request and its failure are shown.</summary>
 internal sealed partial class RequestMeter
 {
+    // The path of another host can hold a key of any form, which the name of its endpoint doesn't.
+    private string Name => IsOfOtherHost
+        ? $"{_request!.Method} {_request.RequestUri!.Scheme}://{EndpointTable.Name("", _request.RequestUri).TrimStart()}"
+        : RequestText.Name(_request!);
+
     private void ShowToStartWatch(in RequestMeasurement measured) => user.Load.StartWatch.Add(
         _request!, measured.Status == 0 ? null : _response, measured.Failure?.Detail() ?? BodyText(), measured.Failure is not null);
 
@@ -13,7 +18,7 @@ internal sealed partial class RequestMeter
     private (string Kind, string Message) Explain(Exception failure) => failure switch
     {
         OperationCanceledException when IsInterrupted => (HttpMeasurement.Interrupted, NoResponse),
-        OperationCanceledException when !user.IsCut && _request!.Content is CountingContent { IsSending: true, Messages: not null } =>
+        OperationCanceledException when !user.IsCut && !IsWatched && _counted is { IsSending: true, Messages: not null } =>
             (nameof(TimeoutException), "no response while the call was still sending (on user.HttpHandler, http.timeout lets it send)"),
         OperationCanceledException => (nameof(TimeoutException), NoResponse),
         _ when _response is not null && ErrorKind.From(failure) == HttpMeasurement.ResponseEnded =>
@@ -25,7 +30,7 @@ internal sealed partial class RequestMeter
     };
 
     private RequestFailure Failure(string kind, string? message) =>
-        new(kind, RequestText.Name(_request!), () => message ?? BodyText(), Example);
+        new(kind, Name, () => message ?? BodyText(), Example);
 
     private string Example() => RequestText.Exchange(_request!, _response, BodyText());
 

@@ -8,7 +8,7 @@ using Orca.Plans;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Times the requests of an exchange, decides whether each has failed, and records it once.</summary>
+/// <summary>Times the requests of any client, decides whether each has failed, and records it once.</summary>
 internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : ISendMeter
 {
     // .NET makes one more attempt. If that fails, its exception doesn't tell whether the server has processed the request.
@@ -21,6 +21,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private HttpResponseMessage? _response;
     private Opening? _http2;
     private KnownAddress? _known;
+    private CountingContent? _counted;
     private string? _endpoint;
     private RequestOwner _owner;
     private UserStep[] _outer = [];
@@ -30,6 +31,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private CancellationToken _pollLimit;
     private long _congestedBefore;
     private int _step;
+    private int _number;
     private int _isRecorded;
     private int _attempts;
     private int _turn;
@@ -38,6 +40,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private bool _isCarrier;
     private bool _wasHttp2Used;
     private bool _hasWaitedForBody;
+    private bool _isJudged;
 
     // HTTP times begin when the request is sent, also in open load. Only an iteration's response time begins when the arrival was due.
     private long _began;
@@ -46,7 +49,14 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private long _waited;
     private long _connecting;
     private long _firstByte;
+    private long _lastRead;
     private long _thoughtBefore;
+
+    /// <summary>Gets whether another client sends the requests, with its own connections and timeout.</summary>
+    public bool IsWatched { get; init; }
+
+    /// <summary>Gets whether such a request goes to another host than the target. It then has a row of its own, and fails nothing.</summary>
+    public bool IsOfOtherHost { get; private set; }
 
     public bool IsRecorded => _isRecorded != 0;
 
@@ -55,7 +65,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     /// <summary>Gets or sets the length of a response that needs no <see cref="Body"/>.</summary>
     public long ShortLength { get; set; }
 
-    public ResponseBody? Body { get; set; }
+    public ResponseBody? Body { get; private set; }
 
     /// <summary>Gets what counts the messages, if the request is a stream or a gRPC call.</summary>
     public HttpStream? Messages { get; private set; }
@@ -73,13 +83,24 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private bool IsOpenEnded => _isCarrier || IsGrpc || IsEvents
         || _response!.StatusCode == HttpStatusCode.SwitchingProtocols || _request!.Method == HttpMethod.Connect;
 
-    private string NoResponse =>
-        string.Create(CultureInfo.InvariantCulture, $"no {(_response is null ? "" : "complete ")}response within {Elapsed / 1e9:0.#} s");
+    private string NoResponse => $"no {(_response is null ? "" : "complete ")}response within " + (Elapsed < 950_000_000
+        ? $"{Elapsed / 1_000_000} ms"
+        : string.Create(CultureInfo.InvariantCulture, $"{Elapsed / 1e9:0.#} s"));
+
+    // Another client removes the encoding only after Orca has seen the bytes.
+    private bool IsStillEncoded => IsWatched && _response!.Content.Headers.NonValidated.Contains("Content-Encoding");
 
     // A stream may have no end, so it is enough that the test has listened to it.
     private bool IsLeftUnread => !user.IsCut && !_isCarrier && (!IsOpenEnded || (IsEvents && !_hasWaitedForBody && Body?.Bytes == 0));
 
-    private StepUse Scope => new(_owner.Step, _owner.StepUse);
+    private UserStep? Step => _owner.Step.Step;
+
+    // The user doesn't wait for what carries a stream, or runs in the background.
+    private bool IsAwaited => !_isCarrier && _owner.Work is not null;
+
+    private bool IsProgress => !_isCarrier && (IsAwaited || !IsOfOtherHost);
+
+    private TimeSpan TimeLimit => IsWatched ? Timeout.InfiniteTimeSpan : http.Client.Timeout;
 
     private TimeSpan SentAt => _clock.At(_began) is var at && at > TimeSpan.Zero ? at : TimeSpan.Zero;
 
@@ -89,9 +110,23 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     public void Open(HttpRequestMessage request, UserStep? step, string? endpoint, CancellationToken ct)
     {
         (_request, _endpoint, _ct, _step) = (request, endpoint, ct, step?.Number ?? user.Load.HttpStep);
-        _known = user.Load.Http.Addresses.Find(request);
-        request.RequestUri = _known?.Address ?? request.RequestUri;
-        _owner = http.Outcomes.RequestBegins(step, user.Part == MeasuredPart.Measured ? user.Part : user.PartAt(_clock.Now));
+        var part = user.Part == MeasuredPart.Measured ? user.Part : user.PartAt(_clock.Now);
+        var isBackground = user.IsInBackground(IsWatched);
+        IsOfOtherHost = IsWatched && !user.Load.Http.IsTarget(request.RequestUri!);
+        _owner = http.Outcomes.RequestBegins(step, part, isBackground);
+        step?.HasRequests |= !IsOfOtherHost;
+        _known = IsOfOtherHost ? null : user.Load.Http.Addresses.Find(request);
+        if (IsWatched)
+        {
+            user.Load.SharesClients = true;
+            user.Load.Http.NoteHost(request.RequestUri!);
+            _endpoint = IsOfOtherHost || isBackground ? null : http.TakeNextEndpoint();
+        }
+        else
+        {
+            request.RequestUri = _known?.Address ?? request.RequestUri;
+        }
+
         _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
         if (request is UserRequest own)
         {
@@ -99,7 +134,9 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             _endpoint = own.IsAsset ? EndpointTable.Assets : endpoint;
         }
 
-        _isCarrier = http.IsCarrier(request);
+        _isCarrier = !IsWatched && http.IsCarrier(request);
+        _number = -1;
+        http.PagesSoFar?.NoteLoginAttempt(request);
         _outer = step?.Outer ?? [];
         _pollLimit = step?.PollLimit ?? default;
         (_isMuted, _iterationPart) = (user.IsInterrupted && user.IsMuted, user.Part);
@@ -107,9 +144,9 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         {
             _expected |= StatusSet.Of([(int)HttpStatusCode.NotFound]);
         }
-        else
+        else if (IsAwaited)
         {
-            _turn = user.Activity.BeginRequest(Scope);
+            _turn = user.Activity.BeginRequest(_owner.Step);
             _thoughtBefore = user.Activity.EndedThinkTime;
         }
     }
@@ -118,9 +155,10 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     public void Prepared()
     {
         Messages = null;
-        if (_request!.Content is CountingContent content && !_isCarrier && HttpStream.IsGrpcCall(_request))
+        _counted = _request!.Content as CountingContent;
+        if (_counted is not null && !_isCarrier && HttpStream.IsGrpcCall(_request))
         {
-            content.Messages = Messages = HttpStream.OfCall(user, _request, FindEndpoint(_request), _clock.Now, _expected);
+            _counted.Messages = Messages = HttpStream.OfCall(user, _request, FindEndpoint(_request), _clock.Now, _expected);
         }
     }
 
@@ -129,6 +167,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     {
         (_isRecorded, _waited, _connecting, _http2, _wasHttp2Used, _hasWaitedForBody) = (0, -1, 0, null, false, false);
         (_response, Body, ShortLength, ContentType, HasErrorStatus, IsResent) = (null, null, 0, "", false, false);
+        ChecksGraphQl = _isJudged = false;
         _began = _clock.Now;
         _congestedBefore = user.Load.Run.Congestion.At(_began);
     }
@@ -173,23 +212,48 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         var mayBeMissing = _request is UserRequest { IsAsset: true, MayBeRejected: true } asset
             && !user.Load.Run.Assets.Refuses(asset.RequestUri!, status);
         HasErrorStatus = status >= (mayBeMissing ? 500 : 400) && !_expected.Contains(status);
-        if (!_isCarrier)
+        if (IsProgress)
         {
-            user.Activity.Received(_owner.Step, now);
+            user.Activity.Received(Step, now);
+        }
+
+        if (!_isCarrier && !IsOfOtherHost)
+        {
             Messages?.Answered(response);
             Messages ??= FindStream(response);
+            ChecksGraphQl = IsGraphQl(response);
         }
     }
 
+    /// <summary>Replaces the response's body by one that is counted while the test reads it, without some encodings.</summary>
+    public ResponseBody WrapBody(string[] encodings)
+    {
+        var keepsStart = HasErrorStatus || user.Load.Recorder.HasTranscript || user.Load.StartWatch.Watches(user);
+        Body = new(_response!.Content, encodings, keepsStart) { Messages = Messages, IsWatched = IsWatched, KeepsCopy = ChecksGraphQl };
+        _response.Content = Body;
+        return Body;
+    }
+
     /// <summary>Records a response that has been read to its end.</summary>
-    public void Ended(bool isEndlessRedirect) => RecordResponse(Elapsed, isEndlessRedirect);
+    public void Ended() => RecordResponse(Elapsed);
+
+    /// <summary>Records a request that throws instead of returning a response.</summary>
+    public void Failed(Exception failure, bool hasMetClose = false)
+    {
+        // If a gRPC client ends a call while it writes a message, the body throws the call's status instead of the cancellation.
+        var isEndedCall = Messages is not null && ErrorKind.From(failure) is "RpcException.Cancelled" or "RpcException.DeadlineExceeded";
+        var cause = isEndedCall ? new OperationCanceledException() : failure;
+        Messages?.Broke(cause, _ct);
+        Broke(cause, hasMetClose);
+        Returned();
+    }
 
     /// <summary>Called when the test gets the response or the exception.</summary>
     public void Returned()
     {
-        if (!_isCarrier)
+        if (IsAwaited)
         {
-            user.Activity.EndRequest(Scope, _turn);
+            user.Activity.EndRequest(_owner.Step, _turn);
         }
     }
 
@@ -200,31 +264,37 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         {
             RecordResponse(_firstByte);
         }
+        else if (HasErrorStatus)
+        {
+            // Another client may never read or close this body.
+            using var secrets = http.Recent.Hide(_request!, hasFailed: true);
+            Judge(FindEndpoint(_request!), Failure($"{(int)_response!.StatusCode}", message: null));
+        }
     }
 
     /// <summary>Called when a read of a long body has to wait. A user that only listens to a stream can think meanwhile.</summary>
     public void BeginRead()
     {
         _hasWaitedForBody = true;
-        if (!IsOpenEnded)
+        if (!IsOpenEnded && IsAwaited)
         {
-            _turn = user.Activity.BeginRequest(Scope);
+            _turn = user.Activity.BeginRequest(_owner.Step);
         }
     }
 
     public void EndRead()
     {
-        if (!IsOpenEnded)
+        if (!IsOpenEnded && IsAwaited)
         {
-            user.Activity.EndRequest(Scope, _turn);
+            user.Activity.EndRequest(_owner.Step, _turn);
         }
     }
 
     /// <summary>Called when bytes of a long body have arrived. Returns the timestamp.</summary>
     public long Received()
     {
-        var now = _clock.Now;
-        if (!_isCarrier)
+        var now = _lastRead = _clock.Now;
+        if (IsProgress)
         {
             user.Activity.Received(user.CurrentStep, now);
         }
@@ -233,9 +303,12 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     }
 
     /// <summary>Records a request without a complete response. An error status says more than what became of its body.</summary>
-    public void Broke(Exception failure, bool hasMetClose = false)
+    private void Broke(Exception failure, bool hasMetClose = false)
     {
         ShortLength = 0;
+
+        // Another client doesn't show its token.
+        _ct = IsWatched && failure is OperationCanceledException ? new(canceled: true) : _ct;
         if (HasErrorStatus)
         {
             RecordResponse(total: -1);
@@ -245,16 +318,16 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             var (kind, message) = hasMetClose ? (HttpMeasurement.KeepAlive, KeepAliveException.Explanation) : Explain(failure);
             var cause = _response is null ? ErrorKind.FindCause(failure) : ErrorFacts.AfterHeaders;
             cause = failure is OperationCanceledException && IsLate && IsCanceledWithItsUser ? ErrorFacts.NotAwaited : cause;
-            var measured = Measure() with { Total = Elapsed, Failure = Failure(kind, message) with { Cause = cause } };
-            Record(measured, $"{kind}: {message}");
-            _ = kind == HttpMeasurement.Interrupted ? null : user.Failures.OfRequest(kind, _owner.Step, _outer, measured.Endpoint);
+            cause ??= IsWatched ? ErrorFacts.OtherClient : null;
+            var missing = IsExpectedMissing(kind) ? null : Failure(kind, message) with { Cause = cause };
+            Record(Measure() with { Total = Elapsed, Failure = missing }, $"{kind}: {message}");
         }
     }
 
     /// <summary>Returns how long a read of the body may wait, or null. A read with the request's own token is the client's, whose timeout still runs.</summary>
-    public TimeSpan? MaxSilence(CancellationToken ct) => IsClients(ct) || IsOpenEnded || http.Client.Timeout == Timeout.InfiniteTimeSpan ? null : http.Client.Timeout;
+    public TimeSpan? MaxSilence(CancellationToken ct) => IsClients(ct) || IsOpenEnded || TimeLimit == Timeout.InfiniteTimeSpan ? null : TimeLimit;
 
-    public void Close() => (_request, _response, Body, Messages, Trace, _ct) = (null, null, null, null, null, default);
+    public void Close() => (_request, _response, _counted, Body, Messages, Trace, _ct) = (null, null, null, null, null, null, default);
 
     private HttpStream? FindStream(HttpResponseMessage response)
     {
@@ -263,7 +336,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             return HttpStream.OfWebSocket(user, FindEndpoint(_request!), _began);
         }
 
-        var hasEvents = IsEvents && response.StatusCode == HttpStatusCode.OK && _request!.Method != HttpMethod.Head;
+        var hasEvents = IsEvents && response.StatusCode == HttpStatusCode.OK && _request!.Method != HttpMethod.Head
+            && !IsStillEncoded;
         return hasEvents ? HttpStream.OfEvents(user, FindEndpoint(_request!), _began) : null;
     }
 
@@ -272,192 +346,4 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         && failure is HttpRequestException { HttpRequestError: HttpRequestError.ExtendedConnectNotSupported };
 
     private bool IsClients(CancellationToken ct) => ct.CanBeCanceled && ct == _ct;
-
-    private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !_isMuted && !(_isCarrier && user.IsMuted);
-
-    private void RecordResponse(long total, bool isEndlessRedirect = false)
-    {
-        if (!TryClaim())
-        {
-            return;
-        }
-
-        var (status, grpc) = ((int)_response!.StatusCode, IsGrpc ? ReadGrpcStatus(isComplete: total >= 0) : null);
-        var grpcName = grpc is { } code ? GrpcStatus.Prefix + GrpcStatus.NameOf(code) : null;
-        var failure = isEndlessRedirect ? Failure(HttpMeasurement.TooManyRedirects, $"more than {HttpExchange.MaxRedirects} redirects")
-            : HasErrorStatus ? Failure($"{status}", message: null)
-            : grpc is > 0 && !_expected.ContainsGrpc(grpc.Value) ? Failure(grpcName!, GrpcMessage)
-            : null;
-        var measured = Measure() with
-        {
-            Status = status,
-            GrpcStatus = grpc,
-            BytesReceived = Body?.EncodedBytes ?? ShortLength,
-            BytesDecompressed = Body?.Bytes ?? ShortLength,
-            Waited = _clock.Nanoseconds(_waited),
-            Connecting = Math.Min(_firstByte, _clock.Nanoseconds(_connecting)),
-            FirstByte = _firstByte,
-            Total = total,
-            IsUnread = total < 0 && failure is null && IsLeftUnread,
-            Failure = failure,
-        };
-        Record(measured, grpcName);
-        RecordServerTiming(measured.Endpoint);
-        if (status is >= 400 and < 500)
-        {
-            NoteRejection(status, isExpected: failure is null);
-        }
-
-        if (failure is not null)
-        {
-            var fact = user.Failures.OfRequest(failure.Kind, _owner.Step, _outer, measured.Endpoint);
-            http.Outcomes.Add(_owner, status, failure, fact, IsRefusedStream(failure.Kind));
-        }
-    }
-
-    private void NoteRejection(int status, bool isExpected)
-    {
-        if (isExpected && _request is UserRequest { IsAsset: true })
-        {
-            http.Pages.AssetMissing(_request.RequestUri!, status);
-        }
-
-        if (!isExpected && status == 401 && _owner.Part == MeasuredPart.Measured)
-        {
-            http.Refused(_request!, _response!);
-        }
-    }
-
-    private void RecordServerTiming(int endpoint)
-    {
-        var timing = HttpStream.Header(_response!.Headers, ServerTimingReader.Header);
-
-        // Asking a response without trailers for them would allocate.
-        if (Body is not null && (IsGrpc || _response.Headers.NonValidated.Contains("Trailer"))
-            && HttpStream.Header(_response.TrailingHeaders, ServerTimingReader.Header) is { } trailer)
-        {
-            timing = timing is null ? trailer : $"{timing}, {trailer}";
-        }
-
-        if (timing is not null)
-        {
-            user.Load.Recorder.ServerTiming(_owner.Part, endpoint, timing);
-        }
-    }
-
-    private void RecordSlow(in RequestMeasurement measured, long time)
-    {
-        var slow = new SlowMeasurement
-        {
-            Nanoseconds = time,
-            StartTicks = SentAt.Ticks,
-            Status = measured.Status,
-            Error = measured.Status == 0 ? measured.Failure?.Kind : null,
-            TraceId = (Trace ?? TraceParent.Parse(TraceParent.TextOf(_request!)))?.TraceId,
-        };
-        var (address, target, secrets) = (_request!.RequestUri!, user.Load.Http.Target, http.Recent.FindLater(_request));
-        user.Load.Recorder.Slowest.Offer(measured.Endpoint, slow, mask =>
-        {
-            using var scope = new SecretScope(secrets);
-            return mask(RequestText.Address(address, target));
-        });
-    }
-
-    private int FindEndpoint(HttpRequestMessage request)
-    {
-        var (endpoints, known) = (user.Load.Recorder.Endpoints, ReferenceEquals(_known?.Method, request.Method) ? _known : null);
-        if (_endpoint is not null)
-        {
-            return endpoints.NumberOf(_endpoint);
-        }
-
-        var method = request.Method;
-        if (request is UserRequest { MethodOverride: { } meant } && method == HttpMethod.Post)
-        {
-            (method, known) = (meant, null);
-        }
-
-        if (known is { Endpoint: >= 0 })
-        {
-            return known.Endpoint;
-        }
-
-        using var secrets = http.Recent.HideInEndpoint();
-        var number = endpoints.NumberOf(method.Method, request.RequestUri!, user.Load.Http.Target);
-        known?.Endpoint = number;
-        return number;
-    }
-
-    private RequestMeasurement Measure()
-    {
-        var (request, endpoint) = (_request!, FindEndpoint(_request!));
-
-        // A redirect leads to another endpoint.
-        (_endpoint, _known) = (null, null);
-        return new(_step, endpoint)
-        {
-            IsResent = IsResent,
-            BytesSent = request.Content is CountingContent counted ? counted.Bytes : request.Content?.Headers.ContentLength ?? 0,
-        };
-    }
-
-    private void Count(in RequestMeasurement measured)
-    {
-        user.Load.CountRequest(_owner.Part, _began, _outer, measured);
-        user.FailuresSoFar?.NoteRetry(measured);
-        if (user.Load.Run.Congestion.At(_began + _clock.FromNanoseconds(measured.Time)) - _congestedBefore is > 0 and var congested)
-        {
-            user.Load.Recorder.CongestedRequest(_owner.Part, measured, Math.Min(measured.Time, _clock.Nanoseconds(congested)));
-        }
-    }
-
-    private void Record(in RequestMeasurement measured, string? outcome)
-    {
-        var recorder = user.Load.Recorder;
-        var hasFailed = measured.Failure is not null;
-        var isWatched = user.Load.StartWatch.Watches(user) && !_isCarrier && _request is not UserRequest { IsAsset: true };
-        using var secrets = hasFailed || isWatched || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed) : default;
-        Count(measured);
-        if (isWatched)
-        {
-            ShowToStartWatch(measured);
-        }
-
-        var time = measured.Time;
-        if (recorder.Slowest.Wants(measured.Endpoint, time)
-            && _owner.Part == MeasuredPart.Measured && measured.Failure?.Kind != HttpMeasurement.Interrupted)
-        {
-            RecordSlow(measured, time);
-        }
-
-        if (Trace is { } trace)
-        {
-            RecordTrace(trace, measured, time);
-        }
-
-        if (!_isCarrier && !IsLastPoll)
-        {
-            RecordEnd(measured);
-        }
-
-        if (recorder.HasTranscript && (hasFailed || _request is not UserRequest { IsAsset: true }))
-        {
-            recorder.Transcribe(measured, RequestText.Line(_request!, _response, (outcome ?? $"{measured.Status}") + (IsResent ? " (resent)" : "")), Example());
-        }
-    }
-
-    private void RecordEnd(in RequestMeasurement measured)
-    {
-        // A stream that the run cuts off has had its response, but it isn't progress.
-        var isGivenUp = measured.Failure?.Kind is { } kind && HttpMeasurement.IsUnanswered(kind);
-        if (IsLate && !isGivenUp)
-        {
-            user.LateRequestEnded(measured.Endpoint, _owner.Part, _iterationPart, _clock.Now - _thoughtBefore);
-        }
-        else if (isGivenUp || measured.Total >= 0 || !user.IsCut)
-        {
-            var end = measured.Total >= 0 ? _began + _clock.FromNanoseconds(measured.Total) : _clock.Now;
-            user.Ended(Counted.Endpoint, measured.Endpoint, _owner.Part, _owner.Step, end, isGivenUp);
-        }
-    }
 }

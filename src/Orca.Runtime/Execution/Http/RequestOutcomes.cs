@@ -4,22 +4,17 @@ using Orca.Plans;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Decides what unexpected statuses mean for the steps and iterations of one user. Thread-safe.</summary>
-/// <remarks>A 4xx, a 503, or a gRPC error stays open for checks until the user's next request begins, or the iteration ends.</remarks>
+/// <summary>Lets each failed request of one user fail its steps and its iteration, also after they have ended. Thread-safe.</summary>
 internal sealed class RequestOutcomes(SimulatedUser user)
 {
     private readonly Lock _lock = new();
-    private List<Open>? _open;
-
-    // For each endpoint of other clients in this iteration: null if it has answered, or else its first canceled request.
-    private Dictionary<int, (StatusFailure, Failure)?>? _otherEndpoints;
+    private UserWork _current = new();
     private StatusFailure? _failure;
-    private int _iteration;
 
-    /// <summary>Gets the statuses that the user expects for the rest of its iteration.</summary>
+    /// <summary>Gets the outcomes that the user expects for the rest of its iteration.</summary>
     public StatusSet Expected { get; private set; }
 
-    public bool HasEnded(RequestOwner owner) => owner.Iteration != _iteration;
+    public bool HasEnded(RequestOwner owner) => owner.Work != _current;
 
     public void Expect(StatusSet statuses)
     {
@@ -29,199 +24,81 @@ internal sealed class RequestOutcomes(SimulatedUser user)
         }
     }
 
-    public RequestOwner RequestBegins(UserStep? step, MeasuredPart part)
-    {
-        Settle();
-        step?.HasRequests = true;
-        return new(part, _iteration, step, step?.Use ?? 0);
-    }
+    public RequestOwner RequestBegins(UserStep? step, MeasuredPart part, bool isBackground) =>
+        new(part, isBackground ? null : _current, new(step));
 
-    /// <summary>Begins a request of another client, which leaves the responses of Orca's own open for their checks.</summary>
-    public RequestOwner OtherRequestBegins(UserStep? step, MeasuredPart part)
+    /// <summary>Adds a failed request, and whether a threshold on requests counts it.</summary>
+    public void Add(RequestOwner owner, int endpoint, RequestFailure request, bool isCovered)
     {
-        Settle(static open => open.Owner.IsOtherClient);
-        return new(part, _iteration, step, step?.Use ?? 0) { IsOtherClient = true };
-    }
-
-    public void OtherAnswered(int endpoint)
-    {
-        lock (_lock)
+        var failure = Describe(request);
+        for (var (step, use) = owner.Step; step?.TryFail(use, failure) == true; (step, use) = step.Parent)
         {
-            (_otherEndpoints ??= [])[endpoint] = null;
-        }
-    }
-
-    /// <summary>Adds a request that another client has canceled. It fails the iteration unless its endpoint answers another one.</summary>
-    /// <remarks>A timeout can't be told from the end of a long poll, or from a hedged request that has lost.</remarks>
-    public void AddCanceled(RequestOwner owner, int endpoint, RequestFailure request, Failure fact)
-    {
-        lock (_lock)
-        {
-            _ = owner.Iteration == _iteration && (_otherEndpoints ??= []).TryAdd(endpoint, (Unanswered(request), fact));
-        }
-    }
-
-    /// <summary>Adds a request that has failed without an exception. A refused gRPC stream counts like a 503.</summary>
-    /// <remarks>The status is 0 if another client got no response.</remarks>
-    public void Add(RequestOwner owner, int status, RequestFailure request, Failure fact, bool isRefusedStream)
-    {
-        StatusFailure? failure = request.Kind == HttpMeasurement.TooManyRedirects ? new(request.Kind, $"{request.Request} led to {request.Detail()}.")
-            : status == 0 ? Unanswered(request)
-            : status >= 500 ? new(HttpMeasurement.StatusPrefix + request.Kind, $"{request.Request} returned {request.Kind}.")
-            : isRefusedStream ? new(request.Kind, $"{request.Request} returned {request.Kind}.")
-            : null;
-        lock (_lock)
-        {
-            if (owner.Iteration != _iteration)
-            {
-                return;
-            }
-
-            List<StepUse> steps = [];
-            for (var use = new StepUse(owner.Step, owner.StepUse); use.Step is { } step && step.Use == use.Use; use = step.Parent)
-            {
-                step.IsRejected = true;
-                steps.Add(use);
-            }
-
-            user.Failures.IsRejected = true;
-            if (failure is null || status == 503 || isRefusedStream)
-            {
-                (_open ??= []).Add(new(owner, steps, failure, fact));
-            }
-            else
-            {
-                Fail(steps, failure, fact);
-            }
-        }
-    }
-
-    public void Checked(bool passed)
-    {
-        if (_open is not { Count: > 0 })
-        {
-            return;
+            isCovered |= user.Load.Cover.CoversStep(step.Name);
         }
 
         lock (_lock)
         {
-            _open.ForEach(open => open.IsChecked = passed && open.IsChecked != false);
+            if (owner.Work == _current)
+            {
+                _failure ??= failure;
+                user.Failures.OfRequest(request.Kind, endpoint, isCovered).FailIteration(failure.Kind, failure.Message);
+            }
+            else if (owner.Work is { HasPassed: true } iteration)
+            {
+                iteration.HasPassed = false;
+                user.Load.Recorder.Rare.FailedLate(failure.Kind, failure.Message, isCovered);
+            }
+            else if (owner.Work?.HasPassed is null && !isCovered && owner.Part == MeasuredPart.Measured)
+            {
+                user.Load.Recorder.Rare.Stray();
+            }
         }
     }
 
-    /// <summary>Takes over recording a step that has ended with an open 503, as the check can follow the step. Returns false if it has none.</summary>
-    public bool TryHold(UserStep step, MeasuredPart part, long time)
+    /// <summary>Ends an iteration or the user's start. Returns the first request that fails it, or null.</summary>
+    /// <param name="hasPassed">Whether it has passed apart from its requests; null unless it is a measured iteration.</param>
+    /// <param name="leavesRequests">Whether some requests are still under way.</param>
+    public StatusFailure? End(bool? hasPassed, bool leavesRequests)
     {
-        if (_open is not { Count: > 0 })
+        if (!leavesRequests)
         {
-            return false;
+            return TakeFailure();
         }
 
         lock (_lock)
         {
-            foreach (var open in _open)
-            {
-                if (open.Failure is not null && open.Steps.Contains(new(step)))
-                {
-                    open.EndedSteps.Add((part, step.Number, time));
-                    return true;
-                }
-            }
-
-            return false;
+            _current.HasPassed = hasPassed is true && _failure is not null ? false : hasPassed;
+            _current = new();
+            return TakeFailure();
         }
     }
 
-    /// <summary>Ends an iteration or the user's start. Returns the first status that fails it, or null.</summary>
-    public StatusFailure? End()
+    private static StatusFailure Describe(RequestFailure request) => request.Kind switch
     {
-        Settle();
-        SettleCanceled();
+        [>= '1' and <= '9', _, _] => new(HttpMeasurement.StatusPrefix + request.Kind, $"{request.Request} returned {request.Kind}."),
+        var kind when HttpMeasurement.IsStatus(kind) => new(kind, $"{request.Request} returned {kind}."),
+        HttpMeasurement.TooManyRedirects => new(request.Kind, $"{request.Request} led to {request.Detail()}."),
+        _ => new(request.Kind, $"{request.Request} failed: {request.Detail()}"),
+    };
+
+    private StatusFailure? TakeFailure()
+    {
         var failure = _failure;
-        (_iteration, _failure, Expected) = (_iteration + 1, null, default);
+        _failure = null;
+        Expected = default;
         return failure;
     }
-
-    private static StatusFailure Unanswered(RequestFailure request) => new(request.Kind, $"{request.Request} failed: {request.Detail()}");
-
-    private void SettleCanceled()
-    {
-        if (_otherEndpoints is not { Count: > 0 })
-        {
-            return;
-        }
-
-        lock (_lock)
-        {
-            foreach (var (failure, fact) in _otherEndpoints.Values.OfType<(StatusFailure, Failure)>())
-            {
-                Fail([], failure, fact);
-            }
-
-            _otherEndpoints.Clear();
-        }
-    }
-
-    private void Settle() => Settle(static _ => true);
-
-    private void Settle(Predicate<Open> isDue)
-    {
-        if (_open is not { Count: > 0 } || user.IsMuted)
-        {
-            return;
-        }
-
-        lock (_lock)
-        {
-            foreach (var open in _open.FindAll(isDue))
-            {
-                var isChecked = open.IsChecked == true;
-                var failure = isChecked ? null : open.Failure;
-                if (failure is not null)
-                {
-                    Fail(open.Steps, failure, open.Fact);
-                }
-                else if (isChecked && open.Failure is null)
-                {
-                    user.Load.Recorder.RejectionsChecked(open.Owner.Part);
-                }
-
-                foreach (var (part, number, time) in open.EndedSteps)
-                {
-                    using var secrets = user.HideSecrets();
-                    user.Load.Recorder.Step(part, number, time, failure?.Kind, failure?.Message, isRejected: true);
-                }
-            }
-
-            _open.RemoveAll(isDue);
-        }
-    }
-
-    private void Fail(List<StepUse> steps, StatusFailure failure, Failure fact)
-    {
-        _failure ??= failure;
-        fact.FailIteration(failure.Kind, failure.Message);
-        foreach (var (step, use) in steps)
-        {
-            fact.IsCovered |= user.Load.Cover.CoversStep(step!.Name);
-            step.StatusFailure ??= step.Use == use ? failure : null;
-        }
-    }
-
-    private sealed record Open(RequestOwner Owner, List<StepUse> Steps, StatusFailure? Failure, Failure Fact)
-    {
-        /// <summary>Gets or sets whether all checks since the response have passed; null before the first.</summary>
-        public bool? IsChecked { get; set; }
-
-        public List<(MeasuredPart Part, int Number, long Time)> EndedSteps { get; } = [];
-    }
 }
 
-/// <summary>The iteration and the step that sent a request. A response can arrive after they have ended.</summary>
-internal readonly record struct RequestOwner(MeasuredPart Part, int Iteration, UserStep? Step, int StepUse)
+/// <summary>An iteration or a start. The next one gets the same object, unless a request can still refer to this one.</summary>
+internal sealed class UserWork
 {
-    public bool IsOtherClient { get; init; }
+    /// <summary>Gets or sets whether a measured iteration that has ended counts as passed. It is null for any other work.</summary>
+    public bool? HasPassed { get; set; }
 }
 
-/// <summary>A response that fails its step and iteration, unless they fail for another reason.</summary>
+/// <summary>The work and the step that sent a request, which can end before it. A request in the background has no work.</summary>
+internal readonly record struct RequestOwner(MeasuredPart Part, UserWork? Work, StepUse Step);
+
+/// <summary>A request that fails its step and iteration, unless they fail for another reason.</summary>
 internal sealed record StatusFailure(string Kind, string Message);

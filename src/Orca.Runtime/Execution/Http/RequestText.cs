@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using Orca.Measurement;
 using Orca.Plans;
@@ -69,6 +70,10 @@ internal static partial class RequestText
         return start!.Length <= MaxBodyBytes ? text : text.TrimEnd('\uFFFD') + "…";
     }
 
+    /// <summary>Returns the start of a request's body, or nothing if that can't be read again.</summary>
+    public static string SentText(HttpRequestMessage request) =>
+        StartOf(request.Content) is { } start ? Charsets.Of(request.Content!).GetString(start) : "";
+
     /// <summary>Returns the start of a body that is in memory, or null if the test has disposed it.</summary>
     public static byte[]? StartOfLoaded(HttpContent content)
     {
@@ -91,7 +96,7 @@ internal static partial class RequestText
     private static byte[]? StartOf(HttpContent? sent) => sent switch
     {
         CountingContent counting => counting.Start,
-        ByteArrayContent or ReadOnlyMemoryContent => StartOfLoaded(sent),
+        ByteArrayContent or ReadOnlyMemoryContent or JsonContent => StartOfLoaded(sent),
         _ => null,
     };
 

@@ -10,13 +10,17 @@ namespace Orca.Execution.Http;
 /// <summary>A response body that is decoded and counted while it is read.</summary>
 internal sealed class ResponseBody : HttpContent
 {
+    /// <summary>The longest body of which a copy is kept.</summary>
+    public const int MaxCopy = 16 * 1024 * 1024;
+
     private const int ChunkLength = 64 * 1024;
 
     private readonly HttpContent _inner;
     private readonly string[] _encodings;
 
     // Whoever ends or closes the body takes it out, because it can then serve another request.
-    private HttpExchange? _exchange;
+    private IMeteredRequest? _exchange;
+    private MemoryStream? _copy;
     private DecodingStream? _outermost;
     private BodyStream? _stream;
     private bool _isDiscarded;
@@ -46,10 +50,35 @@ internal sealed class ResponseBody : HttpContent
     /// <summary>Gets or sets whether a client that buffers this body reads none of it, so that <see cref="DrainAsync"/> can.</summary>
     public bool IsLeftOpen { get; set; }
 
+    /// <summary>Gets whether the body is that of another client.</summary>
+    public bool IsWatched { get; init; }
+
+    /// <summary>Gets whether <see cref="ReadCopy"/> is needed.</summary>
+    public bool KeepsCopy { get; init; }
+
+    /// <summary>Gets whether a client has begun to read the body to its end.</summary>
+    public bool IsCopied { get; private set; }
+
+    /// <summary>Gets whether the test gets the body with its compression.</summary>
+    public bool IsEncoded => Headers.NonValidated.Contains("Content-Encoding");
+
     private RequestMeter? Meter => _exchange?.Meter;
 
     /// <summary>Leaves the reading to the test, and reports its end to an exchange.</summary>
-    public void HandOver(HttpExchange exchange) => _exchange = exchange;
+    public void HandOver(IMeteredRequest exchange) => _exchange = exchange;
+
+    /// <summary>Returns what was read so far as text, or null if it is too long or can't be decoded.</summary>
+    public string? ReadCopy()
+    {
+        if (Bytes > MaxCopy)
+        {
+            return null;
+        }
+
+        var bytes = _copy is null ? [] : new ArraySegment<byte>(_copy.GetBuffer(), 0, (int)_copy.Length);
+        var plain = IsEncoded ? DecodingStream.Decode(bytes, Headers.ContentEncoding, MaxCopy) : (ArraySegment<byte>?)bytes;
+        return plain is { } text ? Charsets.Of(this).GetString(text).TrimStart('\uFEFF') : null;
+    }
 
     /// <summary>Lets a client that buffers this body read it to its end, and keep nothing. Whoever reads its stream gets it.</summary>
     public void Discard()
@@ -97,12 +126,29 @@ internal sealed class ResponseBody : HttpContent
             return;
         }
 
+        IsCopied = true;
         using var body = Open(await _inner.ReadAsStreamAsync(ct));
         await CopyAsync(body, _isDiscarded ? Stream.Null : stream, long.MaxValue, ct);
     }
 
-    protected override void SerializeToStream(Stream stream, TransportContext? context, CancellationToken ct) =>
-        Blocking.Wait(SerializeToStreamAsync(stream, context, ct));
+    protected override void SerializeToStream(Stream stream, TransportContext? context, CancellationToken ct)
+    {
+        if (!IsWatched)
+        {
+            Blocking.Wait(SerializeToStreamAsync(stream, context, ct));
+            return;
+        }
+
+        // Only closing the body ends a read that blocks.
+        IsCopied = true;
+        using var body = Open(_inner.ReadAsStream(ct));
+        using var cancellation = ct.Register(() =>
+        {
+            Broke(new OperationCanceledException(ct), ct);
+            body.Dispose();
+        });
+        body.CopyTo(stream);
+    }
 
     protected override Stream CreateContentReadStream(CancellationToken ct) => Open(_inner.ReadAsStream(ct));
 
@@ -129,7 +175,7 @@ internal sealed class ResponseBody : HttpContent
         base.Dispose(disposing);
     }
 
-    private HttpExchange? TakeExchange() => Interlocked.Exchange(ref _exchange, null);
+    private IMeteredRequest? TakeExchange() => Interlocked.Exchange(ref _exchange, null);
 
     private void RecordClose()
     {
@@ -144,10 +190,28 @@ internal sealed class ResponseBody : HttpContent
         }
     }
 
-    private void Received(ReadOnlySpan<byte> bytes)
+    private void Received(ReadOnlySpan<byte> bytes, bool isEnd)
     {
         var now = Meter?.Received();
         Messages?.Received(bytes, now);
+        Bytes += bytes.Length;
+        Start = Start is { } start ? RequestText.Extend(start, bytes) : null;
+        if (KeepsCopy && Bytes <= MaxCopy)
+        {
+            (_copy ??= new()).Write(bytes);
+        }
+
+        if (isEnd)
+        {
+            Messages?.Ended();
+            TakeExchange()?.BodyEnded();
+        }
+    }
+
+    private void Broke(Exception failure, CancellationToken ct)
+    {
+        Messages?.Broke(failure, ct);
+        Meter?.BodyBroke(failure, ct);
     }
 
     private BodyStream Open(Stream body)
@@ -187,9 +251,14 @@ internal sealed class ResponseBody : HttpContent
     {
         public override Task CopyToAsync(Stream destination, int bufferSize, CancellationToken ct) => body.CopyAsync(this, destination, long.MaxValue, ct);
 
-        // Only an asynchronous read can time out.
         public override int Read(Span<byte> buffer)
         {
+            if (body.IsWatched)
+            {
+                return ReadDirectly(buffer);
+            }
+
+            // Only an asynchronous read can time out.
             var chunk = ArrayPool<byte>.Shared.Rent(buffer.Length);
             var read = Blocking.Wait(ReadAsync(chunk, 0, buffer.Length, CancellationToken.None));
             chunk.AsSpan(0, read).CopyTo(buffer);
@@ -212,8 +281,7 @@ internal sealed class ResponseBody : HttpContent
             }
             catch (Exception e)
             {
-                body.Messages?.Broke(e, ct);
-                body.Meter?.BodyBroke(e, ct);
+                body.Broke(e, ct);
                 throw;
             }
             finally
@@ -221,15 +289,7 @@ internal sealed class ResponseBody : HttpContent
                 waiting?.EndRead();
             }
 
-            body.Received(buffer.Span[..read]);
-            body.Bytes += read;
-            body.Start = body.Start is { } start ? RequestText.Extend(start, buffer.Span[..read]) : null;
-            if (read == 0 && !buffer.IsEmpty)
-            {
-                body.Messages?.Ended();
-                body.TakeExchange()?.BodyEnded();
-            }
-
+            body.Received(buffer.Span[..read], isEnd: read == 0 && !buffer.IsEmpty);
             return read;
         }
 
@@ -262,6 +322,31 @@ internal sealed class ResponseBody : HttpContent
             base.Dispose(disposing);
         }
 
+        // A client that blocks must not also need a thread of the pool.
+        private int ReadDirectly(Span<byte> buffer)
+        {
+            int read;
+            var meter = body.Meter;
+            body.Messages?.Reading();
+            meter?.BeginRead();
+            try
+            {
+                read = Inner.Read(buffer);
+            }
+            catch (Exception e)
+            {
+                body.Broke(e, CancellationToken.None);
+                throw;
+            }
+            finally
+            {
+                meter?.EndRead();
+            }
+
+            body.Received(buffer[..read], isEnd: read == 0 && !buffer.IsEmpty);
+            return read;
+        }
+
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
         private async ValueTask<int> ReadWithinAsync(Memory<byte> buffer, TimeSpan limit, CancellationToken ct)
         {
@@ -284,4 +369,12 @@ internal sealed class ResponseBody : HttpContent
             }
         }
     }
+}
+
+/// <summary>A request of Orca's client or of another, which waits for the test to read its body.</summary>
+internal interface IMeteredRequest
+{
+    RequestMeter Meter { get; }
+
+    void BodyEnded();
 }

@@ -62,6 +62,9 @@ internal sealed class ScenarioHttp : IDisposable
 
     public StatusSet Expected { get; }
 
+    /// <summary>Gets, by the number of an endpoint, whether it has had a request that wasn't one of GraphQL.</summary>
+    public bool[] WithoutGraphQl { get; } = new bool[NameTable.Other + 1];
+
     /// <summary>Gets what creates the test's handlers for a user, the outermost first.</summary>
     public ImmutableArray<Func<VirtualUser, DelegatingHandler>> Handlers { get; private set; }
 
@@ -168,6 +171,9 @@ internal sealed class ScenarioHttp : IDisposable
         NoteHost(address);
     }
 
+    /// <summary>Returns whether an address is on the target's host. Without a target, every host counts.</summary>
+    public bool IsTarget(Uri address) => ReferenceEquals(Target, Origins.NoTarget) || Hosts.AreSame(address, Target);
+
     /// <summary>Notes whether a request goes to the target, until one has.</summary>
     public void NoteHost(Uri address)
     {
@@ -176,7 +182,7 @@ internal sealed class ScenarioHttp : IDisposable
             return;
         }
 
-        if (address.Port == Target.Port && address.IdnHost == Target.IdnHost)
+        if (Hosts.AreSame(address, Target))
         {
             _hasReachedTarget = true;
             _load.Recorder.Rare.SentTo(host: null);

@@ -56,7 +56,14 @@ internal sealed partial class UserHttp : IDisposable
     public HttpClient Client { get; }
 
     /// <summary>Gets the handler for the test's own clients.</summary>
-    public HttpMessageHandler Handler => _handler ??= new TimeoutHandler(this);
+    public HttpMessageHandler Handler
+    {
+        get
+        {
+            _user.Load.SharesClients = true;
+            return _handler ??= new TimeoutHandler(this);
+        }
+    }
 
     public HttpMessageHandler StreamHandler => _streamHandler ??= new CarrierHandler(this);
 
@@ -71,6 +78,12 @@ internal sealed partial class UserHttp : IDisposable
     /// <summary>Gets or sets whether the clients return server-sent events unread, where they would drop the body.</summary>
     public bool LeavesEventsOpen { get; set; }
 
+    /// <summary>Gets or sets whether the user's next requests are known to be GraphQL.</summary>
+    public bool SendsGraphQl { get; set; }
+
+    /// <summary>Gets or sets whether one of the user's requests was redirected.</summary>
+    public bool HasRedirects { get; set; }
+
     /// <summary>Gets or sets the attempts of gRPC calls, once a channel of the user has repeated a call.</summary>
     public HedgedCalls? Hedges { get; set; }
 
@@ -79,11 +92,15 @@ internal sealed partial class UserHttp : IDisposable
 
     public UserPages Pages => _pages ?? Interlocked.CompareExchange(ref _pages, new(_user, this), null) ?? _pages;
 
+    public UserPages? PagesSoFar => _pages;
+
     public Action? BeforeLongThinking => _pages?.BeforeLongThinking;
 
     public IEnumerable<string> TypedSecrets => _pages?.Secrets ?? [];
 
     public RecentRequests Recent => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
+
+    private bool HasPending => _meters.Count + _unread.Count > (_spare is null ? 0 : 1);
 
     /// <summary>Gets a client that counts its requests in one step, with the settings that <see cref="Client"/> has now.</summary>
     /// <param name="step">The step.</param>
@@ -127,6 +144,8 @@ internal sealed partial class UserHttp : IDisposable
         ArgumentException.ThrowIfNullOrWhiteSpace(endpoint);
         _nextEndpoint = endpoint;
     }
+
+    public string? TakeNextEndpoint() => _nextEndpoint is null ? null : Interlocked.Exchange(ref _nextEndpoint, null);
 
     /// <summary>Changes the user's account, and gives up the connections that have logged in with the last one.</summary>
     public void UseAccount(string name, string password)
@@ -183,10 +202,23 @@ internal sealed partial class UserHttp : IDisposable
     {
         if (Interlocked.CompareExchange(ref _spare, exchange, null) is not null)
         {
-            lock (_lock)
-            {
-                _meters.Remove(exchange.Meter);
-            }
+            Remove(exchange.Meter);
+        }
+    }
+
+    public void Add(RequestMeter meter)
+    {
+        lock (_lock)
+        {
+            _meters.Add(meter);
+        }
+    }
+
+    public void Remove(RequestMeter meter)
+    {
+        lock (_lock)
+        {
+            _meters.Remove(meter);
         }
     }
 
@@ -251,11 +283,11 @@ internal sealed partial class UserHttp : IDisposable
     {
         ConfirmStreams();
         _cookies?.Save();
-        return Outcomes.End();
+        return Outcomes.End(hasPassed: null, HasPending);
     }
 
-    /// <summary>Counts the responses that the iteration didn't read to the end. Returns the status that fails it, or null.</summary>
-    public StatusFailure? IterationEnded()
+    /// <summary>Counts the responses that the iteration didn't read to the end. Returns the request that fails it, or null.</summary>
+    public StatusFailure? IterationEnded(bool? hasPassed = null)
     {
         if (_unread.Count > 0)
         {
@@ -263,8 +295,8 @@ internal sealed partial class UserHttp : IDisposable
             RequestMeter[] unread;
             lock (_lock)
             {
-                unread = [.. _unread];
-                _unread.Clear();
+                unread = [.. _unread.Where(static request => !request.IsDownloading)];
+                _unread.RemoveAll(unread.Contains);
             }
 
             Array.ForEach(unread, static request => request.BodyLeft());
@@ -282,7 +314,7 @@ internal sealed partial class UserHttp : IDisposable
         }
 
         _nextEndpoint = null;
-        return Outcomes.End();
+        return Outcomes.End(hasPassed, HasPending);
     }
 
     public void Dispose()
@@ -303,7 +335,7 @@ internal sealed partial class UserHttp : IDisposable
     private Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, UserStep? step, bool isDirect, CancellationToken ct)
     {
         step ??= _user.CurrentStep;
-        var endpoint = _nextEndpoint is null ? null : Interlocked.Exchange(ref _nextEndpoint, null);
+        var endpoint = TakeNextEndpoint();
         if (_user.Load.Http.Handlers.IsEmpty)
         {
             return MeasureAsync(request, step, endpoint, isDirect, ct);
@@ -333,18 +365,13 @@ internal sealed partial class UserHttp : IDisposable
             (request.Version, request.VersionPolicy) = (Client.DefaultRequestVersion, Client.DefaultVersionPolicy);
         }
 
-        _pages?.NoteLoginAttempt(request);
         return (Interlocked.Exchange(ref _spare, null) ?? AddExchange()).SendAsync(request, step, endpoint, isDirect, ct);
     }
 
     private HttpExchange AddExchange()
     {
         var exchange = new HttpExchange(_user, this);
-        lock (_lock)
-        {
-            _meters.Add(exchange.Meter);
-        }
-
+        Add(exchange.Meter);
         return exchange;
     }
 

@@ -14,9 +14,13 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     private ImmutableArray<string> _secrets = [];
     private string? _traceState;
     private volatile bool _isAtLogin;
+    private Redirects? _atLogin;
 
     /// <summary>Gets the latest passwords. Each is also there with its field's name, because a short word alone isn't hidden.</summary>
     public ImmutableArray<string> Secrets => _secrets;
+
+    /// <summary>Gets or sets how the last page that was redirected began.</summary>
+    public Redirects? LastRedirects { get; set; }
 
     public override bool IsInStep => user.CurrentStep is not null;
 
@@ -69,20 +73,16 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     {
         string[] added = password.Length == 0 ? [] : [password, $"{field}={password}"];
         ImmutableInterlocked.Update(ref _secrets, known => [.. added.Union(known).Take(MostSecrets)]);
-        user.Load.Recorder.Rare.FilledPassword();
+        NoteLogin();
     }
 
-    public override void SentToLogin(Uri address)
-    {
-        using var secrets = http.Recent.HideInEndpoint();
-        user.Load.Recorder.Rare.SentToLogin(PathOf(address));
-    }
+    public override void SentToLogin(Uri address) => SentToLogin(LastRedirects, address);
 
     /// <summary>Does the same for a request without a page, whose log-in is a later request.</summary>
-    public void RedirectedToLogin(Uri address)
+    public void RedirectedToLogin(Redirects first, Uri address)
     {
         _isAtLogin = true;
-        SentToLogin(address);
+        SentToLogin(first, address);
     }
 
     /// <summary>Counts a request as an attempt to log in, if it answers such a redirect.</summary>
@@ -91,7 +91,7 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
         if (_isAtLogin && request.Content is not null && LoginAddresses.IsOfSession(request.RequestUri!))
         {
             _isAtLogin = false;
-            user.Load.Recorder.Rare.FilledPassword();
+            NoteLogin();
         }
     }
 
@@ -141,6 +141,18 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     public override void SentAsRecorded(string value) => user.NoteRecorded(value);
 
     public void AssetMissing(Uri address, int status) => user.Load.Recorder.Rare.AssetMissing(NameOf(address), status);
+
+    private void SentToLogin(Redirects? first, Uri address)
+    {
+        if (first is not { IsExpected: true })
+        {
+            using var secrets = http.Recent.HideInEndpoint();
+            user.Load.Recorder.Rare.SentToLogin(PathOf(address), first?.Endpoint);
+            _atLogin = first;
+        }
+    }
+
+    private void NoteLogin() => user.Load.Recorder.Rare.FilledPassword(Interlocked.Exchange(ref _atLogin, null)?.Endpoint);
 
     private string PathOf(Uri address) => EndpointTable.Name("", address, user.Load.Http.Target).TrimStart();
 

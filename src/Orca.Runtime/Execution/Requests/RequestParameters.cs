@@ -22,13 +22,12 @@ internal static class RequestParameters
     private static readonly RequestJsonContext Compact =
         new(new(RequestJsonContext.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
-    public static IEnumerable<(string Key, string Value)> Write(
-        RequestTemplate[] requests, Dictionary<string, DataColumn>? columns = null, bool failsOnGraphQlErrors = false)
+    public static IEnumerable<(string Key, string Value)> Write(RequestTemplate[] requests, Dictionary<string, DataColumn>? columns = null)
     {
-        var format = columns is not null || failsOnGraphQlErrors ? 4 : FindFormat(requests);
+        var format = columns is not null ? 4 : FindFormat(requests);
         var json = format == 1
             ? JsonSerializer.SerializeToUtf8Bytes(requests, Compact.RequestTemplateArray)
-            : JsonSerializer.SerializeToUtf8Bytes(new(format, requests, columns, failsOnGraphQlErrors), Compact.RequestDocument);
+            : JsonSerializer.SerializeToUtf8Bytes(new(format, requests, columns), Compact.RequestDocument);
         var pieces = Base64Url.EncodeToChars(json).Chunk(PlanLimits.MaxTextLength);
         var secrets = FindSecrets(requests).Where(secret => secret.Length <= PlanLimits.MaxTextLength).Distinct();
 
@@ -85,8 +84,7 @@ internal static class RequestParameters
     }
 }
 
-internal sealed record RequestDocument(
-    int Format, RequestTemplate[] Requests, Dictionary<string, DataColumn>? Columns = null, bool FailsOnGraphQlErrors = false);
+internal sealed record RequestDocument(int Format, RequestTemplate[] Requests, Dictionary<string, DataColumn>? Columns = null);
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault, MaxDepth = 1536)]
 [JsonSerializable(typeof(RequestDocument))]

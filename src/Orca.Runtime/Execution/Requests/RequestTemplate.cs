@@ -16,7 +16,7 @@ internal sealed record RequestTemplate(string Name, string Method, RequestPart[]
 
     public bool IgnoresCookies { get; init; }
 
-    /// <summary>Gets whether its response can report GraphQL errors. Drones before 2.6 don't look for them.</summary>
+    /// <summary>Gets whether its response can report GraphQL errors.</summary>
     public bool IsGraphQl { get; init; }
 
     /// <summary>Gets the timeout that replaces the plan's, or null.</summary>

@@ -133,6 +133,7 @@ internal class RequestsTest : ITestWithoutCode
 
         var user = (SimulatedUser)visit.User;
         user.OwnHttp.LeavesEventsOpen = template is { IsLogin: false, Timeout: null } && !prepared.ReadsBody;
+        user.OwnHttp.SendsGraphQl = template.IsGraphQl;
         if (prepared.FindEndpoint(user.Context.Target!)?.NameOf(request, user.Load.EndpointsInThresholds) is { } endpoint)
         {
             user.NameNextRequest(endpoint);
@@ -154,7 +155,6 @@ internal class RequestsTest : ITestWithoutCode
             throw LoginRefusal.Create(template.Name, response.StatusCode, body);
         }
 
-        ReportGraphQlError(template, user, step, FindGraphQlError(template, response, body));
         if (template.Handler is { } handler)
         {
             new HandlerRun(visit.User, step, request, response) { Values = visit.Values, BodyText = body, SentBody = sent }.Apply(handler);
@@ -168,18 +168,22 @@ internal class RequestsTest : ITestWithoutCode
         return KeepWanted(prepared, visit, step, response, body);
     }
 
-    private async Task ReadEventsAsync(Prepared prepared, SimulatedUser user, Step step, ResponseBody events, CancellationToken ct)
+    private static async Task ReadEventsAsync(Prepared prepared, SimulatedUser user, Step step, ResponseBody events, CancellationToken ct)
     {
         string? error = null;
-        await prepared.Events.ReadAsync(user, events, prepared.Template.IsGraphQl ? Check : null, ct);
-        ReportGraphQlError(prepared.Template, user, step, error);
+        var checksGraphQl = prepared.Template.IsGraphQl && !user.Load.Http.Expected.ContainsGraphQl;
+        await prepared.Events.ReadAsync(user, events, checksGraphQl ? Check : null, ct);
+        if (error is not null)
+        {
+            step.Fail(Measurement.HttpMeasurement.GraphQl, error);
+        }
 
         void Check(string data)
         {
             error ??= IsMeasuring(user) ? GraphQlResponse.FindError(data) : null;
 
             // The failure of an iteration that began in the warm-up wouldn't count, so the user subscribes again.
-            if (error is not null && _document.FailsOnGraphQlErrors && user.Part != Measurement.MeasuredPart.Measured)
+            if (error is not null && user.Part != Measurement.MeasuredPart.Measured)
             {
                 user.Streams.EndListening();
             }
@@ -187,37 +191,6 @@ internal class RequestsTest : ITestWithoutCode
     }
 
     private static bool IsMeasuring(SimulatedUser user) => user.PartAt(user.Load.Run.Clock.Now) == Measurement.MeasuredPart.Measured;
-
-    private static string? FindGraphQlError(RequestTemplate request, HttpResponseMessage response, string body)
-    {
-        if (!request.IsGraphQl || !response.IsSuccessStatusCode)
-        {
-            return null;
-        }
-
-        // Without a query, the same address often serves an editor or the schema.
-        var hasQuery = request.Body is not [] || request.Url.Any(part => part.Text.Contains("query=", StringComparison.Ordinal));
-        return GraphQlResponse.FindError(body)
-            ?? (hasQuery ? GraphQlResponse.FindOtherContent(body, response.Content.Headers.ContentType?.MediaType) : null);
-    }
-
-    private void ReportGraphQlError(RequestTemplate request, SimulatedUser user, Step step, string? message)
-    {
-        if (message is null)
-        {
-            return;
-        }
-
-        if (_document.FailsOnGraphQlErrors)
-        {
-            step.Fail(GraphQlResponse.ErrorKind, message);
-        }
-        else if (IsMeasuring(user))
-        {
-            using var secrets = user.OwnHttp.Recent.Hide();
-            user.Load.Recorder.Rare.GraphQlError(request.Name, message);
-        }
-    }
 
     private static bool KeepWanted(Prepared prepared, Visit visit, Step step, HttpResponseMessage response, string body)
     {
@@ -247,7 +220,7 @@ internal class RequestsTest : ITestWithoutCode
             Content = template.Body.Length == 0 ? null : CreateContent(prepared, getText),
             FollowsRedirects = !template.IgnoresRedirects,
             UsesCookies = !template.IgnoresCookies,
-            NeedsBody = prepared.ReadsBody || template.IsGraphQl,
+            NeedsBody = prepared.ReadsBody,
         };
         if (template.GetVersion() is { } version)
         {

@@ -66,6 +66,11 @@ internal sealed class ScenarioLoad : IDisposable
             OtherClientWatch.Start();
         }
 
+        if (WatchesOtherClients && !OtherClientWatch.CanSee)
+        {
+            Recorder.Rare.CannotWatch();
+        }
+
         foreach (var threshold in options.Plan.Thresholds.Where(threshold => threshold is { Step: not null, Statistic.Of: not null }))
         {
             Recorder.Streams.NumberOf(threshold.Step!);
@@ -128,6 +133,9 @@ internal sealed class ScenarioLoad : IDisposable
     public bool HasCode { get; }
 
     public bool WatchesOtherClients => HasCode && Scenario.Http.OtherClients == OtherClientMode.Watch;
+
+    /// <summary>Gets or sets whether the users can share a client, which may go on working after the call that started it.</summary>
+    public bool SharesClients { get; set; }
 
     public TimeSpan CleanUpTime { get; }
 

@@ -42,9 +42,6 @@ internal sealed class HttpStream(SimulatedUser user, int endpoint, long began, M
     /// <summary>Gets whether another attempt of this gRPC call got a response, while this one has no reply.</summary>
     public bool IsOvertaken => _received.Bytes == 0 && user.OwnHttp.Hedges?.HasWinner(endpoint, began, _response is not null) == true;
 
-    /// <summary>Gets whether a call of a gRPC method that streams has received no message.</summary>
-    public bool IsEmptyStream => _allReceived == 0 && Method.HasStreamed;
-
     private GrpcMethod Method => user.Load.Http.GrpcMethodOf(endpoint);
 
     private long Now => user.Load.Run.Clock.Now;

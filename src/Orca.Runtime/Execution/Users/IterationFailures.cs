@@ -15,24 +15,11 @@ internal sealed class IterationFailures(ScenarioLoad load)
     private readonly Lock _lock = new();
     private readonly List<Failure> _all = [];
 
-    /// <summary>Gets or sets whether a request of the iteration got an unexpected error status.</summary>
-    public bool IsRejected { get; set; }
+    /// <summary>Gets whether the test or a stream has declared a failure.</summary>
+    public bool AreDeclared { get; private set; }
 
-    /// <summary>Adds a failed request. It fails the iteration only by its status, or if the test throws because of it.</summary>
-    public Failure OfRequest(string kind, UserStep? step, UserStep[] outer, int endpoint)
-    {
-        var isCovered = outer.Append(step).Any(
-            place => load.Cover.CoversRequest(place?.Name ?? StepMeasurement.OutsideSteps, load.Recorder.Endpoints.NameOf(endpoint)));
-        return Add(
-            new(kind) { IsCovered = isCovered, IsOfRequest = true, Endpoint = endpoint, HasThrown = !HttpMeasurement.IsStatus(kind) });
-    }
-
-    /// <summary>Adds a failed request of another client. Of the thresholds on requests, only one on its endpoint counts it.</summary>
-    public Failure OfOtherRequest(string kind, int endpoint)
-    {
-        var isCovered = load.Cover.CoversEndpoint(load.Recorder.OtherClients.Endpoints.NameOf(endpoint));
-        return Add(new(kind) { IsCovered = isCovered, IsOfRequest = true });
-    }
+    public Failure OfRequest(string kind, int endpoint, bool isCovered) =>
+        Add(new(kind) { IsCovered = isCovered, IsOfRequest = true, Endpoint = endpoint });
 
     /// <summary>Takes a request that succeeded as a retry of those to its endpoint that have failed.</summary>
     public void NoteRetry(in RequestMeasurement request)
@@ -57,6 +44,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
     /// <summary>Adds a failure that the test has declared.</summary>
     public void Declared(string kind, string? message, UserStep? step)
     {
+        AreDeclared = true;
         var failure = FindRequest(kind, null) ?? Add(new(kind));
         failure.FailIteration(kind, message);
         failure.IsCovered |= load.Cover.CoversStep(step?.Name);
@@ -64,6 +52,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
 
     public void OfConnection(string kind, string message, Exception? thrown, bool isCovered)
     {
+        AreDeclared = true;
         var failure = thrown is null ? Add(new(kind)) : Find(thrown);
         failure.FailIteration(kind, message);
         failure.IsCovered |= isCovered;
@@ -156,7 +145,7 @@ internal sealed class Failure(string firstKind)
 
     public Exception? Exception { get; set; }
 
-    /// <summary>Gets the number of the endpoint whose request failed in Orca's own client, or null.</summary>
+    /// <summary>Gets the number of the endpoint whose request failed, or null.</summary>
     public int? Endpoint { get; init; }
 
     public bool IsOfRequest { get; init; }
@@ -199,7 +188,5 @@ internal sealed class FailureCover
     public bool CoversStream(string name) => _streams.Contains(null) || _streams.Contains(name);
 
     public bool CoversRequest(string step, string endpoint) =>
-        _requests.Contains(null) || _requests.Contains(step) || CoversEndpoint(endpoint);
-
-    public bool CoversEndpoint(string endpoint) => _requests.Contains(endpoint) || _failures.Contains(endpoint);
+        _requests.Contains(null) || _requests.Contains(step) || _requests.Contains(endpoint) || _failures.Contains(endpoint);
 }

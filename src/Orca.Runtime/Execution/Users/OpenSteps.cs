@@ -20,7 +20,7 @@ internal sealed class OpenSteps(SimulatedUser user)
     public void Return(UserStep step)
     {
         _gate.Enter();
-        if (_spares < MostSpares)
+        if (_spares < MostSpares && !step.IsHeld)
         {
             (step.NextSpare, _spare, _spares) = (_spare, step, _spares + 1);
         }

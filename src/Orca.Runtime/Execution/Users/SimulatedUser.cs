@@ -84,8 +84,6 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     /// <summary>Gets the step in whose flow the caller runs, or null.</summary>
     public UserStep? CurrentStep => Extras is null ? null : UserStep.FindCurrent(this);
 
-    public RequestOutcomes? Outcomes => _http?.Outcomes;
-
     public override RecentRequests? Requests => _http?.Recent ?? Extras?.RequestsOfStop;
 
     public override void Expect(params int[] statuses) => OwnHttp.Outcomes.Expect(StatusSet.Of(statuses));
@@ -175,7 +173,6 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
 
     public override bool Check(string name, bool passed)
     {
-        Outcomes?.Checked(passed);
         if (!IsMuted)
         {
             var now = Load.Run.Clock.Now;
@@ -379,7 +376,8 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     {
         Extras?.Random?.Reset();
         Extras?.Streams?.IterationEnded(failure);
-        FailByStatus(_http?.IterationEnded(), failure);
+        var isCounted = IsIterating && Part == MeasuredPart.Measured && (failure is null || !IsCut);
+        FailByStatus(_http?.IterationEnded(hasPassed: isCounted ? failure is null && Extras?.FailKind is null : null), failure);
     }
 
     protected override void ForgetRequests() => _http?.IterationEnded();

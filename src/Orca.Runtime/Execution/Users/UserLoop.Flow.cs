@@ -13,8 +13,19 @@ internal abstract partial class UserLoop
     /// <summary>Gets the user in whose flow the caller runs, or null.</summary>
     public static SimulatedUser? Current => HttpCaller!.Value as SimulatedUser;
 
-    /// <summary>Gets whether the caller's flow is that of the iteration or start that is running now.</summary>
-    public bool IsInOwnWork => Activity.IsAtWork && FlowCall.Value == _extras?.Call;
+    /// <summary>Returns whether the caller's flow isn't that of the iteration, start, or stop that is running now.</summary>
+    /// <param name="isWatched">Whether the caller is another client, which may be the first that the users share.</param>
+    public bool IsInBackground(bool isWatched)
+    {
+        if (!Activity.IsAtWork && !IsStopping)
+        {
+            return true;
+        }
+
+        // Code can also use the user's own client from a flow that knows no user.
+        var call = _extras?.Call;
+        return (isWatched || call is not null) && FlowCall.Value != call && Current == this;
+    }
 
     /// <summary>Takes the caller's flow away from its user, for what isn't the user's code.</summary>
     public static FlowScope LeaveFlow(ref FlowSwitch flow) => flow.Enter(HttpCaller!, null);
@@ -24,7 +35,7 @@ internal abstract partial class UserLoop
     protected FlowScope EnterFlow(bool isStart = false)
     {
         var scope = Load.HasCode ? _flow.Enter(HttpCaller!, this) : default;
-        if (Load.Recorder.OtherClients.AreInUse || (isStart && Load.WatchesOtherClients))
+        if (Load.SharesClients || (isStart && Load.WatchesOtherClients))
         {
             FlowCall.Value = OwnExtras.Call = new();
         }

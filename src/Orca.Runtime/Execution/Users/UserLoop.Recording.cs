@@ -216,11 +216,6 @@ internal abstract partial class UserLoop
         {
             recorder.Thought(Part, response, response - clock.Nanoseconds(thinkTime), hasPassed: kind is null);
         }
-
-        if (kind is null && _extras?.Failures?.IsRejected == true)
-        {
-            recorder.Rejected(Part, response, service, response - clock.Nanoseconds(thinkTime));
-        }
     }
 
     private void RecordAbandoned()
@@ -251,6 +246,11 @@ internal abstract partial class UserLoop
         }
 
         Load.Recorder.Rare.Failed(uncovered?.Kind, uncovered?.Message ?? default, isInterrupted);
+        if (thrown is null && !isInterrupted && !Failures.AreDeclared)
+        {
+            Load.Recorder.Rare.Survived();
+        }
+
         if (uncovered is not null && thrown is null && !isInterrupted && Failures.WereAllRetried())
         {
             Load.Recorder.Rare.Retried();

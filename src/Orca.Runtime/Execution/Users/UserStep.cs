@@ -12,6 +12,11 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
 
     private static readonly AsyncLocal<UserStep?> Flow = new();
 
+    private static readonly StatusFailure Passed = new("", "");
+    private static readonly StatusFailure Closed = new("", "");
+
+    // The first failed request or, if the step ended without one, one of the two marks above.
+    private StatusFailure? _outcome;
     private MeasuredPart _part;
     private HttpClient? _http;
     private string? _failKind;
@@ -44,16 +49,14 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     /// <summary>Gets the steps around this one, each name once. The array never changes.</summary>
     public UserStep[] Outer { get; private set; } = [];
 
-    /// <summary>Gets or sets whether a request in it, or in a step inside it, got an unexpected error status.</summary>
-    public bool IsRejected { get; set; }
+    /// <summary>Gets whether a request in it has outlived its step, so that this object must not be used again.</summary>
+    public bool IsHeld { get; private set; }
 
     public bool IsOpen { get; set; }
 
     public bool HasRequests { get; set; }
 
     public StatusSet Expected { get; private set; }
-
-    public StatusFailure? StatusFailure { get; set; }
 
     /// <summary>Gets or sets the token with which a poll around this step ends a repeated question at its timeout.</summary>
     public CancellationToken PollLimit { get; set; }
@@ -69,7 +72,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     public void Begin(UserStep? parent, long now)
     {
         (_part, _began, _failKind, _failMessage) = (user.PartAt(now), now, null, null);
-        (Use, Expected, StatusFailure, Activity) = (Use + 1, default, null, default);
+        (Use, Expected, _outcome, Activity) = (Use + 1, default, null, default);
         if (parent != Parent.Step || parent?.Outer != _outerOfParent)
         {
             _outerOfParent = parent?.Outer;
@@ -80,7 +83,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
             }
         }
 
-        (Parent, IsOpen, HasRequests, IsRejected) = (new(parent), true, false, false);
+        (Parent, IsOpen, HasRequests) = (new(parent), true, false);
         _hasThought = false;
         _congestedBefore = user.Activity.CongestedTime(now);
         PollLimit = parent?.PollLimit ?? default;
@@ -136,6 +139,23 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         user.Fail(kind, message, this);
     }
 
+    /// <summary>Fails one use of the step by a request, also if it has ended. Returns false if the step is in another use by now.</summary>
+    public bool TryFail(int use, StatusFailure failure)
+    {
+        if (use != Use)
+        {
+            return false;
+        }
+
+        if (Interlocked.CompareExchange(ref _outcome, failure, null) is not null
+            && ReferenceEquals(Interlocked.CompareExchange(ref _outcome, Closed, Passed), Passed))
+        {
+            user.Load.Recorder.StepFailedLate(_part, Number, failure.Kind, failure.Message);
+        }
+
+        return true;
+    }
+
     /// <summary>Closes the step and records it.</summary>
     public void End(Exception? failure)
     {
@@ -144,6 +164,12 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         var time = clock.Nanoseconds(Math.Max(0, now - _began - Activity.ThinkTime(now)));
         var (isCut, kind) = (failure is not null && user.IsCut, _failKind ?? (failure is null ? null : ErrorKind.From(failure)));
         user.Activity.EndStep(this);
+        for (var held = Activity.Working > 0 ? this : null; held is not null; held = held.Parent.HasEnded ? null : held.Parent.Step)
+        {
+            held.IsHeld = true;
+        }
+
+        var request = Interlocked.CompareExchange(ref _outcome, kind is null ? Passed : Closed, null);
         user.Ended(Counted.Step, Number, _part, this, now, isGivenUp: isCut || (kind is not null && HttpMeasurement.IsTimeout(kind)));
 
         // Most stops only dispose something, which isn't worth a row.
@@ -158,7 +184,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
             recorder.CongestedStep(_part, Number, Math.Min(time, user.Load.Run.Clock.Nanoseconds(congested)));
         }
 
-        using var secrets = kind is null && StatusFailure is null ? default : user.HideSecrets();
+        using var secrets = kind is null && request is null ? default : user.HideSecrets();
         if (isCut)
         {
             recorder.StepInterrupted(_part, Number);
@@ -173,9 +199,9 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         {
             recorder.Step(_part, Number, time, kind, _failMessage);
         }
-        else if (StatusFailure is not null || user.Outcomes?.TryHold(this, _part, time) != true)
+        else
         {
-            recorder.Step(_part, Number, time, StatusFailure?.Kind, StatusFailure?.Message, IsRejected);
+            recorder.Step(_part, Number, time, request?.Kind, request?.Message);
         }
     }
 

@@ -55,9 +55,12 @@ internal static class RequestTables
     public static Table OtherClients(RunReport report)
     {
         var rows = RequestText.OtherClients(report).OrderByDescending(row => row.Http.Failed > 0).ToList();
-        var table = Table.Of("Other clients", rows,
+
+        // A report of 2.8 has the target's rows here too.
+        var areOfOtherHosts = rows.TrueForAll(row => row.OnlyShown);
+        var table = Table.Of(areOfOtherHosts ? "Other hosts" : "Other clients", rows,
         [
-            new("other clients", row => row.Name) { Width = 30 },
+            new(areOfOtherHosts ? "other hosts" : "other clients", row => row.Name) { Width = 30 },
             new("count", row => Cell.Count(row.Http.Requests)) { Width = 11 },
             new("failed", row => Cell.Failures(row.Http.Failed)) { Width = 9 },
             new("rate", row => Cell.Rate(row.Rate), Priority.PageOnly),
@@ -68,7 +71,8 @@ internal static class RequestTables
             new("responses", row => Responses(row.Http), Priority.High),
             new("can fail the run", row => row.OnlyShown ? "no" : "yes", Priority.PageOnly),
         ]);
-        return table with { MostRows = 10, Notes = [new("These times end at the response's headers. Each retry is a request.")] };
+        var note = areOfOtherHosts ? "Other clients sent these requests, which fail nothing." : "These times end at the response's headers.";
+        return table with { MostRows = 10, Notes = [new(note)] };
     }
 
     /// <summary>The slowest requests of each endpoint. If the target was slow, the console and the summary show a few.</summary>

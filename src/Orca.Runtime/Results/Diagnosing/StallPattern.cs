@@ -19,7 +19,8 @@ internal static class StallPattern
         var isEverywhere = course.Report.Scenarios.Length == 1
             || stall.Moments.TrueForAll(one => one.Interval.Scenarios.All(other => other is { Ok: 0, Steps.IsEmpty: true, Http: null }));
         var where = isEverywhere ? "" : course.Of(course.Iterations, "in");
-        var what = stall.Moments.Exists(moment => moment.Finished > 0 || moment.Figures.Http?.Failed > 0) ? "got a response" : "finished";
+        var progress = course.UsesHttp ? "got a response" : "passed";
+        var what = stall.Moments.Exists(moment => moment.Finished > 0 || moment.Figures.Http?.Failed > 0) ? progress : "finished";
         var anyStep = course.Steps.Count > 1 ? ", in any step" : "";
         var waited = stall.Waiting.Select(request => request.Time).DefaultIfEmpty(stall.Next?.Times?.Max ?? 0).Max();
         var others = gaps.Where(gap => gap != stall && gap.Next?.Times?.Max >= gap.Length).OrderBy(gap => gap.From).ToList();
@@ -29,7 +30,7 @@ internal static class StallPattern
             others.Count > 0
                 ? $"It also happened at {Figures.Windows([.. others.Select(gap => new RunWindow(gap.From, gap.To))])}."
                 : null,
-            $"Just before, {Figures.Rate(Math.Round(stall.RateBefore, 1))} {(course.UsesHttp ? "got a response" : "passed")}.",
+            $"Just before, {Figures.Rate(Math.Round(stall.RateBefore, 1))} {progress}.",
         ];
         return new()
         {

@@ -73,9 +73,9 @@ internal sealed class FailedWork
         {
             // Drones before 2.2 don't say which of their failed iterations are covered.
             var told = Work.Uncovered.Values.Sum(error => error.Count) - Work.InterruptedUncovered;
-            var untold = Math.Max(0, Work.ResponseFailed.Count + Work.CarriedFailed - Work.Covered - told);
+            var untold = Math.Max(0, Work.Failed + Work.CarriedFailed - Work.Covered - told);
             var ended = told + Math.Max(0, untold - EstimateCovered());
-            var inOtherStages = _iterationsInStages == 0 ? ended : Work.ResponseFailed.Count + Work.CarriedFailed - _iterationsInStages;
+            var inOtherStages = _iterationsInStages == 0 ? ended : Work.Failed + Work.CarriedFailed - _iterationsInStages;
             return Math.Min(ended, inOtherStages);
         }
     }
@@ -88,12 +88,10 @@ internal sealed class FailedWork
     /// <summary>Gets whether every request got no response, or an unexpected status from 500 on.</summary>
     public bool NoRequestSucceeded =>
         RequestsOfLoad > 0 && !HasOnlyStarts
-            && RequestsBeforeStop.Sum(http => http.Broken + http.CountErrors(kind => kind is [>= '5' and <= '9', _, _])) >= RequestsOfLoad;
+            && RequestsBeforeStop.Sum(http => http.CountErrors(IsMissingOrServerError)) >= RequestsOfLoad;
 
-    /// <summary>
-    /// Gets whether the target rejected more than half of the requests, and neither a threshold nor the test's checks deal with that.
-    /// </summary>
-    public bool MostWereRejected => WereMostRejected(excused: 0);
+    /// <summary>Gets whether all failed iterations ran to their end, and only requests failed in them.</summary>
+    public bool HaveAllSurvived => Work.Survived >= Iterations.Count;
 
     /// <summary>Gets how many failed requests are within thresholds that held.</summary>
     public long AllowedRequests => WithLocations(work =>
@@ -117,30 +115,24 @@ internal sealed class FailedWork
     public bool AreTooMany(long excused) =>
         HasNothingWorked(excused) || (!HasOwnLimit && Uncovered.Without(excused).Share > DefaultLimit);
 
-    /// <summary>Returns whether <see cref="MostWereRejected"/> holds without some of the rejections.</summary>
-    public bool WereMostRejected(long excused)
+    /// <summary>Returns whether too many requests that belong to no iteration failed, without some of them.</summary>
+    public bool AreTooManyStrays(long excused) =>
+        Work.Strays - excused - _requestsInStages > DefaultLimit * Work.Requests.Sum(http => http.Requests);
+
+    /// <summary>Returns whether all iterations or all requests failed.</summary>
+    /// <remarks>An iteration has worked if it ran to its end, and a threshold above the default covers its failed requests.</remarks>
+    public bool HasNothingWorked(long excused)
     {
-        var rejected = RequestsBeforeStop.Sum(Rejected) - excused;
-        var uncovered = rejected - WithLocations(Covered);
-        return uncovered * 2 > Math.Max(0, RequestsOfLoad - Redirected(rejected)) && Work.CheckedRejections * 2 <= rejected
-            && !HasOnlyStarts;
-
-        static long Covered(FailedWork work) => Math.Max(
-            work.CountCovered(work.RequestLimits, Rejected),
-            work._requestsInStages - work.Work.Requests.Sum(http => http.Failed - Rejected(http)));
-
-        static long Rejected(HttpMeasurement http) => http.CountErrors(HttpMeasurement.IsRejection);
+        var allowsMore = _limits.Exists(limit => limit.Planned is { InPercent: false } or { Value: > DefaultLimit });
+        var allowed = allowsMore ? Math.Min(Work.Survived, Work.Covered) : 0;
+        return (Work.Finished > 0 && Work.Passed + Work.CarriedOk + allowed == 0 && Iterations.Of > excused) || NoRequestSucceeded;
     }
 
-    /// <summary>Returns whether all iterations or all requests failed, which no threshold allows.</summary>
-    public bool HasNothingWorked(long excused) =>
-        (Work.Finished > 0 && Work.ResponseOk.Count + Work.CarriedOk == 0 && Iterations.Of > excused) || NoRequestSucceeded;
-
-    /// <summary>Returns the requests of other clients, without the endpoints whose errors are within a threshold that held.</summary>
+    /// <summary>Returns the requests to other hosts, without the endpoints whose errors are within a threshold that held.</summary>
     public List<HttpMeasurement> FindOthersWithoutLimit() =>
     [
         .. from row in Work.OtherClients
-           where !_limits.Exists(limit => limit.Planned.Step == row.Key && limit.Result.Passed)
+           where Work.Endpoints.ContainsKey(row.Key) || !_limits.Exists(limit => limit.Planned.Step == row.Key && limit.Result.Passed)
            select row.Value.Http,
     ];
 
@@ -171,9 +163,8 @@ internal sealed class FailedWork
             ? Work.Endpoints.ToDictionary(place => place.Key, place => new StepMeasurement(Work.Precision) { Http = place.Value.Http })
             : Work.Steps;
         var steps = places.Where(place => !covered.Contains(place.Key)).Select(place => place.Value).ToList();
-        var others = Work.OtherClients.Where(row => row.Value.Judged > 0 && !covered.Contains(row.Key)).Select(row => row.Value.Http);
         var failed = errors.Values.Sum(error => error.Count);
-        return FailureCause.Find(errors, steps, failed, isDown: Iterations.Count == Iterations.Of, Work, [.. others]);
+        return FailureCause.Find(errors, steps, failed, isDown: Iterations.Count == Iterations.Of, Work);
     }
 
     /// <summary>Returns the limits on a scenario's failures by their location, which is empty for those of the whole run.</summary>
@@ -182,6 +173,9 @@ internal sealed class FailedWork
         .Where(limit => limit.Planned.IsAbout(run.Plan.Scenarios[scenario].Name))
         .Where(limit => limit.Planned.CountsFailures || limit.Planned.Statistic.Kind == StatisticKind.HttpErrors)
         .ToLookup(limit => limit.Planned.Location ?? "");
+
+    private static bool IsMissingOrServerError(string kind) =>
+        !HttpMeasurement.IsRejection(kind) && kind is not (HttpMeasurement.GraphQl or HttpMeasurement.TooManyRedirects);
 
     private static bool IsExcused(FailedWork location) => location.HasOwnLimit;
 
@@ -203,13 +197,6 @@ internal sealed class FailedWork
         static long Fatal(HttpMeasurement http) => http.Failed - http.CountErrors(HttpMeasurement.IsRejection);
     }
 
-    // If all that the test asked for was rejected after a redirect, that is more than half.
-    private long Redirected(long rejected)
-    {
-        var redirects = Work.Requests.Sum(http => http.CountRedirects());
-        return redirects + rejected >= RequestsOfLoad && redirects <= 3 * rejected ? redirects : 0;
-    }
-
     // Each request is in the scenario, in a step, and under an endpoint, so only limits of the same kind add up.
     private long CountCovered(IEnumerable<(Threshold Planned, ThresholdResult Result)> limits, Func<HttpMeasurement, long> count) => limits
         .Select(limit => limit.Planned.Step).Distinct().GroupBy(name => name is null ? (bool?)null : Work.Steps.ContainsKey(name))
@@ -224,7 +211,7 @@ internal readonly record struct Tally(long Count, long Of)
 
     /// <summary>Counts the iterations that failed after the warm-up, whenever they began.</summary>
     public static Tally OfIterations(ScenarioMeasurement work) =>
-        Among(work, work.ResponseFailed.Count + work.CarriedFailed, work.InterruptedFailed);
+        Among(work, work.Failed + work.CarriedFailed, work.InterruptedFailed);
 
     /// <summary>Counts failures among the iterations that ended. Interrupted ones join them if they failed more often before.</summary>
     public static Tally Among(ScenarioMeasurement work, long ofEnded, long ofInterrupted)

@@ -104,9 +104,9 @@ internal sealed record FailureCause(string What, Advice Advice)
         bool IsNoChance(List<(TimeSpan From, TimeSpan To, long Failed, long Ok)> passed) => Math.Pow(passes, passed.Sum(interval => interval.Ok)) < 0.001;
     }
 
-    /// <summary>Explains some errors by the requests of some steps or of other clients, or else by the test.</summary>
+    /// <summary>Explains some errors by the requests of some steps, or else by the test.</summary>
     public static FailureCause Find(Dictionary<string, ErrorCount> errors, IEnumerable<StepMeasurement> steps, long failed, bool isDown,
-        ScenarioMeasurement? work = null, List<HttpMeasurement>? otherClients = null)
+        ScenarioMeasurement? work = null)
     {
         var thrown = ErrorStatistics.Create(errors).FirstOrDefault();
         if (thrown?.Kind == DroneDelays.NoRowLeft)
@@ -130,20 +130,14 @@ internal sealed record FailureCause(string What, Advice Advice)
                       where isRequest || !WasSurvived(step, error.Kind)
                       select (Http: step.Http!, Error: error, HasThrown: HasThrown(step), HasFailed: step.Failed > 0);
 
-        // Their rows don't say in which step a request failed, and an SDK throws its own exception for it.
-        var ofOthers = from http in otherClients ?? []
-                       from error in ErrorStatistics.Create(http.Errors)
-                       where isRequest || !MayBeCanceledOnPurpose(http, error.Kind)
-                       select (Http: http, Error: error, HasThrown: false, HasFailed: false);
-
         // A test can ask for a status on purpose, so prefer the one that the iterations' error names, and steps that failed.
-        var candidates = (from one in inSteps.Concat(ofOthers)
+        var candidates = (from one in inSteps
                           let kind = one.Error.Kind
                           where kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !HttpMeasurement.IsRejection(kind)
                           orderby HasFailedIterations(kind) descending, one.HasThrown descending,
                               one.HasFailed descending, one.Error.Count descending
                           select one).ToList();
-        var requests = steps.Select(step => step.Http).OfType<HttpMeasurement>().Concat(otherClients ?? []);
+        var requests = steps.Select(step => step.Http).OfType<HttpMeasurement>();
 
         var failedStep = work?.Steps.Where(step => work.Steps.Count > 1 && HasThrown(step.Value))
             .OrderByDescending(step => (step.Value.Errors[thrown!.Kind].Count, work.PathOf(step.Key).Count)).FirstOrDefault().Key;
@@ -174,10 +168,6 @@ internal sealed record FailureCause(string What, Advice Advice)
         static bool IsStatusError(string? kind) => kind?.StartsWith(HttpMeasurement.StatusPrefix, StringComparison.Ordinal) == true;
 
         bool HasThrown(StepMeasurement step) => thrown is not null && 2 * step.Errors.GetValueOrDefault(thrown.Kind)?.Count >= thrown.Count;
-
-        // A client that hedges or polls cancels requests to an endpoint that answers others.
-        static bool MayBeCanceledOnPurpose(HttpMeasurement http, string kind) =>
-            kind == nameof(TimeoutException) && http.Failed < http.Requests;
 
         // If the iterations' exception came from elsewhere, the test has caught that of this request. A status fails them by itself.
         bool WasSurvived(StepMeasurement step, string kind) => !HttpMeasurement.IsStatus(kind) && !step.Errors.ContainsKey(thrown!.Kind)
@@ -241,7 +231,7 @@ internal sealed record FailureCause(string What, Advice Advice)
         var (what, advice) = HttpMeasurement.IsStatus(error.Kind)
             ? ($"{request} returned {error.Kind}", Advise(error.Kind))
             : ExplainAlert(detail, host) ?? Explain(error.Kind, facts.Cause, Sentence(detail), request, host, uri?.Host ?? host, isDown);
-        return new(what, ofOthers is not null && AdviceOnSettings.Contains(advice.Code) ? OwnSettingsAdvice : advice)
+        return new(what, facts.Cause == ErrorFacts.OtherClient && AdviceOnSettings.Contains(advice.Code) ? OwnSettingsAdvice : advice)
         {
             Request = line.Length > 0 ? new(line, status, detail) : null,
             Kind = error.Kind,
@@ -306,6 +296,8 @@ internal sealed record FailureCause(string What, Advice Advice)
             {
                 WithoutCode = "Request less, or let no handler and no later request read this body.",
             }),
+        HttpMeasurement.GraphQl => ($"{request} returned a GraphQL error ({detail})",
+            new("check-query", "Check the query, its variables, and the login.")),
         HttpMeasurement.TooManyRedirects => ($"{request} redirected without end", RedirectAdvice),
         nameof(TimeoutException) when cause == ErrorFacts.NotAwaited => ($"{request}, which no iteration awaited, gave {detail}",
             new("await-or-raise-grace", "Await the request, or raise the plan's grace period, 'grace'.") { WithoutCode = WaitLonger }),

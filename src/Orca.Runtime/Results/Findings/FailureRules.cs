@@ -26,23 +26,18 @@ internal static class FailureRules
             yield return Merge(run, [.. group]) with { Violation = ViolationOf(group.First().Work) };
         }
 
-        foreach (var work in run.Failed.Where(work => failed[false].Contains(work) || ViolationOf(work)?.Excuse is not null))
+        foreach (var work in run.Failed.Where(work => failed[false].Contains(work) || ViolationOf(work) is not { Excuse: null }))
         {
-            var (overLimit, rejected) = (work.FindOverLimit(), judged.Find(Rule.RequestsRejected, work.Name));
-            if ((overLimit ?? (rejected is null ? null : [.. work.Work.Requests])) is { } requests
+            var (overLimit, strays) = (work.FindOverLimit(), judged.Find(Rule.StraysFailed, work.Name));
+            if ((overLimit ?? (strays is null ? null : [.. work.Work.Requests])) is { } requests
                 && FailedRequests.Among(requests, work.Work) is { Failure: var cause } finding)
             {
                 yield return finding with
                 {
                     Scenario = work.Name,
-                    Violation = overLimit is null ? rejected : null,
+                    Violation = overLimit is null ? strays : null,
                     NamesScenario = run.Plan.Scenarios.Length > 1,
-                    Advice = HttpMeasurement.IsRejection(cause.Kind)
-                        ? new(cause.Advice.Code, Join(cause.Advice.For(run.Plan.Kind).Text, AdviseToExpect(run, cause))!)
-                        {
-                            Subject = cause.Kind,
-                        }
-                        : cause.Advice,
+                    Advice = WithExpectation(run, cause, isBackground: overLimit is null),
                 };
             }
 
@@ -124,25 +119,44 @@ internal static class FailureRules
         {
             Scenario = group.Count == 1 ? group[0].Work.Name : null,
             Subject = cause.Where.Length > 0 ? cause.Where : null,
-            Advice = cause.Advice,
+            Advice = group.Exists(found => found.Work.Work.Survived > 0) ? WithExpectation(run, cause) : cause.Advice,
             Requests = (cause.Request, cause.Request is null ? 0 : cause.Count),
             Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
         };
     }
 
-    public static string? AdviseToExpect(RunOutcome run, FailureCause cause)
+    /// <summary>Adds the line that allows a failure, if a healthy target can give that on purpose.</summary>
+    private static Advice WithExpectation(RunOutcome run, FailureCause cause, bool isBackground = false)
     {
-        var (status, isNumber) = (cause.Kind, cause.Kind is [>= '0' and <= '9', ..]);
-        var how = run.Plan.Kind switch
-        {
-            TestKind.Code => $"call user.Expect({(isNumber ? status : $"\"{status}\"")}) first",
-            TestKind.HttpFile when isNumber =>
-                $"add the line '> {{% client.assert(response.status < 400 || response.status === {status}) %}}' below the request",
-            _ => $"add --set http.expect={status}",
-        };
-        var lacksToken = status == "401" && run.Judged.Swarm.Tokens?.Withheld > 0;
-        return HttpMeasurement.IsStatus(status) && !lacksToken ? $"If the test expects this status, {how}." : null;
+        var isUnlikely = cause.Kind is ['5', _, _] and not "503" || HttpMeasurement.IsUnreachable(cause.Kind);
+        return !isUnlikely && AdviseToExpect(run, cause, isBackground) is { } line
+            ? new(cause.Advice.Code, Join(cause.Advice.For(run.Plan.Kind).Text, line)!) { Subject = cause.Kind }
+            : cause.Advice;
     }
+
+    public static string? AdviseToExpect(RunOutcome run, FailureCause cause, bool isBackground = false)
+    {
+        var (outcome, what) = cause.Kind switch
+        {
+            "401" when run.Judged.Swarm.Tokens?.Withheld > 0 => default,
+            var kind when HttpMeasurement.IsStatus(kind) => (kind, "this status"),
+            HttpMeasurement.GraphQl => (StatusSet.GraphQl, "such errors"),
+            _ when run.Plan.Kind != TestKind.Code => default,
+            nameof(TimeoutException) => (StatusSet.Timeout, "this, as with hedging or long polling"),
+            var kind when kind.StartsWith(nameof(HttpRequestException), StringComparison.Ordinal) => (StatusSet.NoResponse, "this"),
+            _ => default,
+        };
+        return outcome is null ? null : $"If the test expects {what}, {NameExpectation(run, outcome, isBackground)}.";
+    }
+
+    /// <summary>Says how a test expects an outcome. What a user expects ends with its iteration, which background work outlives.</summary>
+    public static string NameExpectation(RunOutcome run, string outcome, bool isBackground = false) => (run.Plan.Kind, outcome) switch
+    {
+        (TestKind.Code, _) when !isBackground => $"call user.Expect({(outcome is [>= '0' and <= '9', ..] ? outcome : $"\"{outcome}\"")}) first",
+        (TestKind.HttpFile, ['4' or '5', _, _]) =>
+            $"add the line '> {{% client.assert(response.status < 400 || response.status === {outcome}) %}}' below the request",
+        _ => $"add --set http.expect={outcome}",
+    };
 }
 
 internal sealed record FailedIterations(FailureCause Failure, Tally Iterations, (TimeSpan? From, TimeSpan? To) When)

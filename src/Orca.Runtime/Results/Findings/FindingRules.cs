@@ -13,7 +13,6 @@ internal static class FindingRules
     /// <summary>The rules for the notes of any run.</summary>
     private static readonly Func<RunOutcome, IEnumerable<RunFinding>>[] NoteRules =
     [
-        GraphQlErrors.Find,
         PartRules.InputShouldBeUsed,
         PartRules.NoteUnusedSettings,
         ThresholdRules.NoteSkipped,
@@ -57,6 +56,7 @@ internal static class FindingRules
         .. FailureRules.FewIterationsMayFail(run, judged),
         .. FailureRules.ExplainRetries(run, judged),
         .. StartRules.UsersMustStart(run, judged),
+        .. PageRules.UsersMustLogIn(run, judged),
         .. StreamRules.ListenersMustReceive(run, judged),
         .. StreamRules.StampsMustGoOnArriving(run, judged),
         .. QueueRules.MessagesMustArrive(run, judged),
@@ -68,12 +68,12 @@ internal static class FindingRules
         .. ThresholdRules.ThresholdsMustHold(run, judged),
         .. PartRules.OnceAllRequestsMustSucceed(run, judged),
         .. PartRules.PartsMustSucceed(run, judged),
-        .. UnmeasuredRules.TargetShouldGetRequests(run),
+        .. UnmeasuredRules.TargetMustGetRequests(run),
+        .. UnmeasuredRules.RequestsMustBeSeen(run),
         .. DroneRules.AllDronesShouldConnect(run),
         .. DroneRules.DronesShouldTakeOneWay(run),
         .. DroneRules.NameLostDrones(run),
         .. DroneRules.LocationsShouldKeepTheirShares(run),
-        .. PageRules.UsersShouldLogIn(run),
         .. PageRules.StepsShouldSeeTheirLastRender(run),
         .. DelayRules.TargetShouldSetThePace(run),
         .. BacklogRules.TargetShouldKeepUp(run),

@@ -151,7 +151,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
                 : ($"{AllThresholds} passed at {rate}.{margin}", null);
         }
 
-        var (passed, p99) = (work.ResponseOk.Count, TimeStatistics.Milliseconds(work.Active().ValueAt(99)));
+        var (passed, p99) = (work.Passed, TimeStatistics.Milliseconds(work.Active().ValueAt(99)));
         var (statistic, without) = work.Thinking is null ? ("p99", "") : ("active.p99", " without think time");
         var share = passed == work.Finished
             ? Capitalize(All(passed, "iteration"))

@@ -6,9 +6,7 @@ using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
 
-/// <summary>
-/// The rules about the requests of other HTTP clients than Orca's. Those that fail a run do so through their iterations.
-/// </summary>
+/// <summary>The rules about the requests of other clients to other hosts than the target, which fail nothing.</summary>
 internal static class OtherClientRules
 {
     public static IEnumerable<RunFinding> RequestsShouldSucceed(RunOutcome run)
@@ -23,9 +21,8 @@ internal static class OtherClientRules
 
             var endpoint = work.Work.OtherClients.First(row => row.Value.Http == requests.MaxBy(http => http.Failed)).Key;
             var limit = $"To set your own limit, add a threshold such as \"{work.Name}/'{endpoint}' errors < 5%\".";
-            var isBesideLimit = run.Plan.Thresholds.Any(one => one.Statistic.Kind == StatisticKind.HttpErrors && one.IsAbout(work.Name));
             var sent = work.Work.OtherClients.Values.Sum(row => row.Http.Requests);
-            yield return new FailedOtherRequests(cause, requests.Sum(http => http.Failed), sent, isBesideLimit)
+            yield return new FailedOtherRequests(cause, requests.Sum(http => http.Failed), sent)
             {
                 Scenario = work.Name,
                 Subject = endpoint,
@@ -40,16 +37,6 @@ internal static class OtherClientRules
         foreach (var (index, work) in run.Totals.Measured.Index().Where(one => one.Item.OtherClients.Count > 0))
         {
             var name = run.Plan.Scenarios[index].Name;
-            if (run.Members.Any(member => member.Newest is { } last && LegacyDrone.IsBefore28(run.Totals.FindScenario(last, index))))
-            {
-                yield return new PlainFinding("other-clients-incomplete", Severity.Warning,
-                    $"The other clients of '{name}' lack the requests of drones before Orca 2.8, so their failures there are unknown.")
-                {
-                    Scenario = name,
-                    Advice = new("update-drones", "Update all drones."),
-                };
-            }
-
             if (work.OtherClients.Count > EndpointTable.Cap || work.OtherClients.ContainsKey(NameTable.OtherName))
             {
                 yield return new PlainFinding("too-many-other-endpoints", Severity.Note,
@@ -60,13 +47,12 @@ internal static class OtherClientRules
     }
 }
 
-internal sealed record FailedOtherRequests(FailureCause Failure, long Failed, long Sent, bool IsBesideLimit)
+internal sealed record FailedOtherRequests(FailureCause Failure, long Failed, long Sent)
     : RunFinding("other-clients-failed", Severity.Warning)
 {
     public override (string, double?)[] Values =>
         [("failed", Failed), ("requests", Sent), ("withThisCause", Failure.Count), ("status", Failure.Request?.Status)];
 
-    public override string Describe() => $"{Part(Failed, Sent, "request")} of other clients failed: {Failure.What}"
-        + $"{(Failure.Count < Failed ? $" ({Figures.Count(Failure.Count)} of them)" : "")}."
-        + (IsBesideLimit ? " http.errors doesn't count them." : "");
+    public override string Describe() => $"{Part(Failed, Sent, "request")} to other hosts failed: {Failure.What}"
+        + $"{(Failure.Count < Failed ? $" ({Figures.Count(Failure.Count)} of them)" : "")}.";
 }

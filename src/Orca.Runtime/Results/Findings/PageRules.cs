@@ -1,6 +1,7 @@
 using Orca.Measurement;
 using Orca.Results.Facts;
 using Orca.Results.Text;
+using Orca.Results.Verdicts;
 
 namespace Orca.Results.Findings;
 
@@ -14,18 +15,23 @@ internal static class PageRules
     // From this share on, late renders could be a step's p95.
     private const double OftenLate = 0.05;
 
-    public static IEnumerable<RunFinding> UsersShouldLogIn(RunOutcome run) =>
+    public static IEnumerable<RunFinding> UsersMustLogIn(RunOutcome run, Judgement judged) =>
         from scenario in run.Plan.Scenarios.Index()
         let work = run.Totals.Measured[scenario.Index]
         let pages = work.Pages
-        where pages is not null && pages.SentToLogin >= UsualPerLogin * (pages.FilledPasswords + 1)
-        let redirecting = work.Endpoints.Where(endpoint => endpoint.Value.Http.CountRedirects() > 0).ToList()
+        let violation = judged.Find(Rule.SentToLogin, scenario.Item.Name)
+        where violation is not null || pages?.SentToLogin >= UsualPerLogin * (pages?.FilledPasswords + 1)
+        let endpoint = LoginPages.FindUnreached(work).FirstOrDefault() ?? (pages.Logins.Keys.ToList() is [var only] ? only : null)
+        let status = work.Endpoints.GetValueOrDefault(endpoint ?? "")?.Http.Statuses.Keys.FirstOrDefault(code => code is >= 300 and < 400)
         select new IgnoredLogin(pages.SentToLogin, pages.FilledPasswords)
         {
-            From = redirecting is [var only] ? only.Key : null,
+            Severity = violation is null ? Severity.Warning : Severity.Failed,
+            Violation = violation,
+            From = endpoint,
             Scenario = scenario.Item.Name,
             Subject = pages.LoginPage,
-            Advice = new("log-in", "The metrics are those of that page. Log in first, and check that the log-in has worked."),
+            Advice = new("log-in", "The metrics are those of that page. Log in first, and check that the log-in has worked. "
+                + $"If the test expects this redirect, {FailureRules.NameExpectation(run, $"{(status > 0 ? status : 302)}")}."),
         };
 
     public static IEnumerable<RunFinding> StepsShouldSeeTheirLastRender(RunOutcome run) =>

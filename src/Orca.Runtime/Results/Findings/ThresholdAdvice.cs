@@ -79,12 +79,6 @@ internal static class ThresholdAdvice
             return new("use-rate", "Only a rate can drop arrivals. Remove the threshold, or give the scenario a rate.");
         }
 
-        if (work is { OtherClients.Count: > 0, Endpoints.Count: 0 }
-            && statistic is { Kind: StatisticKind.HttpErrors } or { OfRequests: not null })
-        {
-            return new("name-other-client", "Other clients sent the requests. Name one of their endpoints, or give them Orca's handler.");
-        }
-
         var zero = statistic.MetricStatistic is "count" or "sum" or "rate" ? " If a counter may stay at zero, also call Count with 0." : "";
         return work.Finished == 0
             ? NoneFinished.CheckLog

@@ -70,7 +70,7 @@ internal static class TokenRules
         HttpAuth.FindWarnings(run.Plan).Select(text => new PlainFinding("provider-without-tls", Severity.Warning, text));
 
     private static bool IsOfFailures(Violation violation) => violation is { Excuse: null }
-        and ({ Rule: Rule.IterationsFailed or Rule.RequestsRejected or Rule.RequestsFailedOnce or Rule.StartsFailed }
+        and ({ Rule: Rule.IterationsFailed or Rule.StraysFailed or Rule.RequestsFailedOnce or Rule.StartsFailed }
             or { Planned: { CountsFailures: true } or { Statistic.Kind: StatisticKind.HttpErrors } });
 
     private static RunFinding ExplainRefusals(TokenMeasurement tokens)

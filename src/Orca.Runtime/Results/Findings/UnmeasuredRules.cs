@@ -6,12 +6,12 @@ namespace Orca.Results.Findings;
 internal static class UnmeasuredRules
 {
     /// <summary>A client with its own base address ignores <c>--target</c>.</summary>
-    public static IEnumerable<RunFinding> TargetShouldGetRequests(RunOutcome run)
+    public static IEnumerable<RunFinding> TargetMustGetRequests(RunOutcome run)
     {
-        if (run.Plan.Target is { Scheme: "http" or "https" } target && run.Judged.Swarm is { ReachedTarget: 0, OtherHost: { } other })
+        if (UnseenTarget.FindOtherHost(run) is { } other)
         {
-            var text = $"No measured request went to the target {target.Authority}. The first went to {other}.";
-            yield return new PlainFinding("target-unused", Severity.Warning, text)
+            var text = $"No measured request went to the target {run.Plan.Target!.Authority}. The first went to {other}.";
+            yield return new PlainFinding("target-unused", UnseenTarget.WasMissed(run) ? Severity.Invalid : Severity.Warning, text)
             {
                 Subject = other,
                 Mention = Mention.Aside,
@@ -21,6 +21,25 @@ internal static class UnmeasuredRules
                 },
             };
         }
+    }
+
+    public static IEnumerable<RunFinding> RequestsMustBeSeen(RunOutcome run)
+    {
+        if (run.Judged.Swarm.Unwatched == 0)
+        {
+            yield break;
+        }
+
+        var blind = UnseenTarget.FindUnwatched(run).FirstOrDefault();
+        var text = "Orca can't see other HTTP clients, because .NET's switch System.Net.Http.EnableActivityPropagation is off"
+            + (blind is null ? "." : $", and the iterations of '{blind}' showed no request.");
+        yield return new PlainFinding("clients-unwatched", blind is null ? Severity.Warning : Severity.Invalid, text)
+        {
+            Scenario = blind,
+            Mention = Mention.Aside,
+            Advice = new("watch-clients", "Turn the switch on, or give each client the handler context.SharedHttpHandler. "
+                + "If the test has no other client, add --set http.otherClients=ignore."),
+        };
     }
 
     /// <summary>The iterations of other scenarios can keep a threshold on all of them, however slow this one was.</summary>

@@ -337,7 +337,7 @@ internal sealed class RunLedger
 
         var steps = parts.SelectMany(set => set.Requests).Where(http => http.Requests > 0).ToList();
         return steps.Count > 0
-            ? steps.TrueForAll(http => http.Broken == http.Requests && http.CountErrors(kind => !HttpMeasurement.IsUnreachable(kind)) == 0)
+            ? steps.TrueForAll(http => http.CountErrors(HttpMeasurement.IsUnreachable) == http.Requests)
             : parts.TrueForAll(set => set.Started == 0 && set.UserTicks == 0) && !_planned.Any(load => load.IsOpen);
 
         static bool HasConnected(StreamMeasurement stream) =>

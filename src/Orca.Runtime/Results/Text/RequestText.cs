@@ -44,9 +44,16 @@ internal static class RequestText
         .SelectMany(http => http.Statuses
             .Select(status => (Kind: status.Status.ToString(CultureInfo.InvariantCulture), Count: status.Count - (status.Status == 200 ? http.GrpcStatuses?.Sum(call => call.Count) ?? 0 : 0)))
             .Concat((http.GrpcStatuses ?? []).Select(call => (Kind: GrpcStatus.Prefix + call.Status, call.Count)))
-            .Concat(http.Errors.Where(error => http.Broken > 0 && !HttpMeasurement.IsStatus(error.Kind)).Select(error => (error.Kind, error.Count))))
+            .Concat(CountMissing(http)))
         .GroupBy(some => some.Kind, some => some.Count, StringComparer.Ordinal).OrderBy(some => some.Key, StringComparer.Ordinal)
         .Select(some => (some.Key, Count: some.Sum())).Where(some => some.Count > 0);
+
+    // A missing response that the test expects has no error.
+    private static IEnumerable<(string Kind, long Count)> CountMissing(HttpStatistics http)
+    {
+        var errors = http.Errors.Where(error => http.Broken > 0 && !HttpMeasurement.IsStatus(error.Kind) && error.Kind != HttpMeasurement.GraphQl);
+        return errors.Select(error => (error.Kind, error.Count)).Append(("no response", http.Broken - errors.Sum(error => error.Count)));
+    }
 
     /// <summary>Such as <c>28 × 200, 2 × 503</c>.</summary>
     public static string ListResponses(IEnumerable<HttpStatistics> all) =>

@@ -4,21 +4,13 @@ using Orca.Results.Facts;
 
 namespace Orca.Results.Thresholds;
 
-/// <summary>Finds the thresholds that name an endpoint of other clients. They have the statistics of any endpoint.</summary>
+/// <summary>Finds the thresholds that name an endpoint of other clients on another host. They have the statistics of any endpoint.</summary>
 internal static class OtherClientThresholds
 {
     /// <summary>Returns measurements with only the endpoint of other clients that a threshold means, or null if it means none.</summary>
     public static ScenarioMeasurement? FindEndpoint(Threshold threshold, ScenarioMeasurement set) =>
-        threshold.Step is { } name && set.OtherClients.TryGetValue(name, out var row) && (threshold.IsOfOtherClients || !IsOwn(name, set))
+        threshold.Step is { } name && set.OtherClients.TryGetValue(name, out var row) && !IsOwn(name, set)
             ? new(set.Precision) { Endpoints = new() { [name] = row } }
-            : null;
-
-    /// <summary>Returns a limit on errors as one on other clients, if Orca's own requests have the same name. Otherwise null.</summary>
-    /// <remarks>Such a limit covers the failures of both, so both must keep it.</remarks>
-    public static Threshold? FindSecondMeaning(Threshold threshold, JudgedWork work) =>
-        threshold is { Step: { } name } and ({ CountsFailures: true } or { Statistic.Kind: StatisticKind.HttpErrors })
-        && work.FindScenario(threshold.Scenario) is { } set && set.OtherClients.ContainsKey(name) && IsOwn(name, set)
-            ? threshold with { IsOfOtherClients = true }
             : null;
 
     /// <summary>Returns the rate of some requests. They have no backlog of their own, so they follow that of the iterations.</summary>

@@ -12,7 +12,7 @@ internal static class RequestThresholds
         var (name, statistic) = (ThresholdEvaluator.NameSender(threshold), threshold.Statistic);
         if (FindTimes(threshold, set, work) is not { Total.Count: > 0 } requests)
         {
-            return ThresholdReading.Missing($"{name} finished no request{ThresholdEvaluator.Through(work)} in the measured time.");
+            return ThresholdReading.Missing($"{name} finished no request in the measured time.");
         }
 
         return statistic switch

@@ -27,7 +27,7 @@ internal static class StageThresholds
         if (kind == StatisticKind.HttpErrors)
         {
             return measured.Requests == 0
-                ? ThresholdReading.Missing($"{name} sent no request{ThresholdEvaluator.Through(work)}.")
+                ? ThresholdReading.Missing($"{name} sent no request.")
                 : ThresholdEvaluator.Part(threshold, measured.FailedRequests, measured.Requests);
         }
 

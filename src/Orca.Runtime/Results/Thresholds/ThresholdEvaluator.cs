@@ -84,12 +84,12 @@ internal static class ThresholdEvaluator
                     : set.RequestsWithin(threshold.Step).ToList();
                 var requests = sent.Sum(http => http.Requests);
                 return requests == 0
-                    ? ThresholdReading.Missing($"{NameSender(threshold)} sent no request{Through(work)} in the measured time.")
+                    ? ThresholdReading.Missing($"{NameSender(threshold)} sent no request in the measured time.")
                     : Part(threshold, sent.Sum(http => http.Failed), requests);
             case StatisticKind.Stuck:
                 return new(100 * work.GetStuckShare(threshold.Scenario), "%");
             case StatisticKind.Errors when threshold.Step is null && Tally.OfIterations(set) is { Of: > 0 } tally:
-                var allFailed = set.ResponseFailed.Count + set.CarriedFailed + set.InterruptedFailed;
+                var allFailed = set.Failed + set.CarriedFailed + set.InterruptedFailed;
                 return Part(threshold, threshold.InPercent ? tally.Count : allFailed, tally.Of);
             case StatisticKind.Dropped:
                 var due = work.ArrivalsDue(threshold.Scenario);
@@ -98,8 +98,9 @@ internal static class ThresholdEvaluator
                     : Part(threshold, set.Dropped, due);
         }
 
-        var (ok, failed, times) = threshold.Step is not { } name ? (set.ResponseOk.Count, set.ResponseFailed.Count, IterationTimes(set, statistic))
-            : set.Steps.GetValueOrDefault(name) is { } step && !threshold.IsOfEndpoint ? (step.Ok, step.Failed, StepTimes(step, statistic))
+        var (ok, failed, times) = threshold.Step is not { } name ? (set.Passed, set.Failed, IterationTimes(set, statistic))
+            : set.Steps.GetValueOrDefault(name) is { } step && !threshold.IsOfEndpoint
+                ? (step.Outcomes.Passed, step.Outcomes.Failed, StepTimes(step, statistic))
             : set.Endpoints.GetValueOrDefault(name) is { Http: var http } endpoint
                 ? (http.Requests - http.CountErrors(_ => true), http.Failed, EndpointTimes(endpoint, statistic))
             : (0, 0, null);
@@ -108,7 +109,7 @@ internal static class ThresholdEvaluator
             return ThresholdReading.Missing($"{Name(threshold)} {ExplainAbsence(threshold, set)}");
         }
 
-        var counted = statistic.Ok switch { true => ok - CountRejected(threshold, set), false => failed, _ => ok + failed };
+        var counted = statistic.Ok switch { true => ok, false => failed, _ => ok + failed };
         return statistic.Kind switch
         {
             StatisticKind.Rate => span > 0
@@ -210,9 +211,6 @@ internal static class ThresholdEvaluator
     /// <summary>Does the same at the start of a sentence about requests.</summary>
     public static string NameSender(Threshold threshold) => OfPlace(threshold) is "" ? "The test" : Name(threshold);
 
-    /// <summary>Names the client whose requests count, for a test that could use another.</summary>
-    public static string Through(JudgedWork work) => work.Plan.Kind == TestKind.Code ? " through user.Http" : "";
-
     private static string OfPlace(Threshold threshold) =>
         threshold is { Scenario: JudgedWork.SwarmName, Step: null, Location: null } ? "" : $" of {Name(threshold)}";
 
@@ -229,7 +227,7 @@ internal static class ThresholdEvaluator
 
         if (times.Count == 0)
         {
-            var which = statistic.Ok == true ? "none passed without an error status" : "no iteration failed";
+            var which = statistic.Ok == true ? "none passed" : "no iteration failed";
             return ThresholdReading.Missing($"{Name(threshold)} has no such times: {which} in the measured time.", "ms");
         }
 
@@ -322,16 +320,6 @@ internal static class ThresholdEvaluator
 
     private static Histogram IterationTimes(ScenarioMeasurement set, Statistic statistic)
     {
-        if (statistic.Ok == true && set.Rejected is { } rejected)
-        {
-            return statistic switch
-            {
-                { OfActive: true } => set.Active(ok: true).Since(rejected.Active),
-                { OfService: true } => set.ServiceOk.Since(rejected.Service),
-                _ => set.ResponseOk.Since(rejected.Response),
-            };
-        }
-
         if (statistic.OfActive)
         {
             return set.Active(statistic.Ok);
@@ -339,16 +327,6 @@ internal static class ThresholdEvaluator
 
         var (ok, failed) = statistic.OfService ? (set.ServiceOk, set.ServiceFailed) : (set.ResponseOk, set.ResponseFailed);
         return statistic.Ok switch { true => ok, false => failed, _ => ok.Plus(failed) };
-    }
-
-    private static long CountRejected(Threshold threshold, ScenarioMeasurement set)
-    {
-        if (threshold.Step is null)
-        {
-            return set.Rejected?.Response.Count ?? 0;
-        }
-
-        return set.Steps.TryGetValue(threshold.Step, out var step) ? Math.Max(0, step.NotOk.Count - step.Failed) : 0;
     }
 
     private static Histogram EndpointTimes(EndpointMeasurement endpoint, Statistic statistic) =>

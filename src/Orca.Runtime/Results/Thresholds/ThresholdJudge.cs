@@ -13,13 +13,9 @@ internal static class ThresholdJudge
     public static ThresholdResult Judge(Threshold threshold, JudgedWork work)
     {
         work = work.For(threshold);
-        var result = SharedNames.ForEndpoint(threshold, work) is { } ofEndpoint && SharedNames.IsNamedByOrca(threshold, work)
+        return SharedNames.ForEndpoint(threshold, work) is { } ofEndpoint && SharedNames.IsNamedByOrca(threshold, work)
             ? SharedNames.Worse(JudgeOne(threshold, work), JudgeOne(ofEndpoint, work))
             : JudgeOne(threshold, work);
-        return result.Passed && OtherClientThresholds.FindSecondMeaning(threshold, work) is { } ofOthers
-            && JudgeOne(ofOthers, work) is { Passed: false, Value: not null } broken
-                ? broken.Saying($"{Was(broken)} for other clients.")
-                : result;
     }
 
     private static ThresholdResult JudgeOne(Threshold threshold, JudgedWork work)

@@ -214,11 +214,11 @@ internal sealed partial class Excuses(RunOutcome run)
         Rule.ThresholdBroken => !StatisticText.IsTime(one.Planned!.Statistic) && !BreaksWithoutLapse(one),
         Rule.IterationsFailed when run.Failed[run.IndexOf(one.Scenario)] is var failed =>
             !failed.AreTooMany(excused: (long)Math.Round(failed.Iterations.Count * ShareOfLapse(one))),
-        Rule.RequestsRejected when run.Failed[run.IndexOf(one.Scenario)] is var failed =>
-            !failed.WereMostRejected(excused: new LapsedTokens(failed.Work).Refused),
+        Rule.StraysFailed when run.Failed[run.IndexOf(one.Scenario)] is var failed =>
+            !failed.AreTooManyStrays(excused: new LapsedTokens(failed.Work).Refused),
         Rule.RequestsFailedOnce => AreMostUnauthorized(one, run.Failed[run.IndexOf(one.Scenario)].Work.Steps.Values),
         Rule.StartsFailed => AreMostUnauthorized(one, new StartWork(run, run.IndexOf(one.Scenario)).Steps),
-        _ => one.Rule == Rule.EndedByThreshold,
+        _ => one.Rule is Rule.EndedByThreshold or Rule.SentToLogin,
     };
 
     private bool BreaksWithoutLapse(Violation one) =>
@@ -253,6 +253,7 @@ internal sealed partial class Excuses(RunOutcome run)
     private bool OtherFailuresBreak(Violation one) => CountFailures(one) is (var own, > 0 and var others) && one.Rule switch
     {
         Rule.IterationsFailed => run.Failed[run.IndexOf(one.Scenario)].AreTooMany(excused: own),
+        Rule.StraysFailed => run.Failed[run.IndexOf(one.Scenario)].AreTooManyStrays(excused: own),
         Rule.StartsFailed => others >= own,
 
         // Drones don't say why the iterations of a stage failed.
@@ -285,6 +286,7 @@ internal sealed partial class Excuses(RunOutcome run)
     {
         { Rule: Rule.IterationsFailed } when run.Failed[run.IndexOf(one.Scenario)].Work is var work =>
             work.AllErrors.Any() ? work.AllErrors : work.Requests.SelectMany(http => http.Errors),
+        { Rule: Rule.StraysFailed } => SetOf(one).Requests.SelectMany(http => http.Errors),
         { Rule: Rule.StartsFailed } => new StartWork(run, run.IndexOf(one.Scenario)).Errors,
         { Planned.Operator: "<" or "<=" or "==", Result.Value: not null } =>
             ThresholdEvaluator.FailuresOf(AsJudged(one), WarmUpOf(one) ?? SetOf(one)),

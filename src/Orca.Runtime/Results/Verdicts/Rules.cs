@@ -64,8 +64,9 @@ internal sealed class Rules(RunOutcome run, int scenario)
         return
         [
             (Rule.StuckUsers, AreTooManyStuck()),
-            (Rule.IterationsFailed, run.Failed[scenario].AreTooMany(excused: 0)),
-            (Rule.RequestsRejected, run.Failed[scenario].MostWereRejected),
+            (Rule.IterationsFailed, run.Failed[scenario].AreTooMany(excused: 0) && !AreFailuresAllowedOnce()),
+            (Rule.StraysFailed, run.Failed[scenario].AreTooManyStrays(excused: 0)),
+            (Rule.SentToLogin, LoginPages.FindUnreached(_work).Any()),
             (Rule.RequestsFailedOnce, HaveRequestsFailedOnce()),
             (Rule.StartsFailed, (_starts.TooFewStarted || startsCostLoad) && !_starts.AreAllowed),
             (Rule.MessagesStopped, HaveMessagesStopped()),
@@ -125,6 +126,9 @@ internal sealed class Rules(RunOutcome run, int scenario)
             ? null
             : run.Outside(limit => limit.IsAbout(_name) && replaces(limit)).Judged;
 
+    private bool AreFailuresAllowedOnce() => run.Plan.ThresholdsBeforeOnce is not null
+        && run.Failed[scenario] is { HaveAllSurvived: true, NoRequestSucceeded: false } && !HaveRequestsFailedOnce();
+
     // With --once, the thresholds of the test only say which failed requests are allowed.
     private bool HaveRequestsFailedOnce()
     {
@@ -134,7 +138,7 @@ internal sealed class Rules(RunOutcome run, int scenario)
         }
 
         var failed = new FailedWork(run, [.. thresholds.Select(limit => ThresholdJudge.Judge(limit, run.Judged))], scenario, thresholds);
-        return failed.Work.Requests.Sum(http => http.Failed) > failed.AllowedRequests + failed.Work.CheckedRejections;
+        return failed.Work.Requests.Sum(http => http.Failed) > failed.AllowedRequests;
     }
 
     private bool AreArrivalsMissing() => run.Ending.Aborted is null && _load.Missed + Math.Max(0, _load.ArrivalsUnaccounted) is var missing

@@ -23,7 +23,8 @@ internal enum Rule
 {
     StuckUsers,
     IterationsFailed,
-    RequestsRejected,
+    StraysFailed,
+    SentToLogin,
     RequestsFailedOnce,
     StartsFailed,
     MessagesStopped,

@@ -14,7 +14,7 @@ public class FailedRequestTests : IAsyncDisposable
 
     [Theory]
     [InlineData(200, "100", "", "")]
-    [InlineData(404, "5xx", "404×1", "")]
+    [InlineData(404, "5xx", "404×1", "HTTP 404×1")]
     [InlineData(404, "404", "", "")]
     [InlineData(499, "4xx", "", "")]
     [InlineData(500, "4xx", "500×1", "HTTP 500×1")]
@@ -61,34 +61,7 @@ public class FailedRequestTests : IAsyncDisposable
         });
 
         Assert.Equal((0, 2, 0), (measured.Steps["expects"].Http!.Failed, measured.Steps["doesn't"].Http!.Failed, measured.Requests().Failed));
-        Assert.Empty(measured.Errors);
-    }
-
-    [Theory]
-    [InlineData(503, true, false, 0, 0)]
-    [InlineData(503, false, false, 1, 0)]
-    [InlineData(503, true, true, 1, 0)]
-    [InlineData(500, true, false, 1, 0)]
-    [InlineData(404, true, false, 0, 1)]
-    [InlineData(404, false, false, 0, 0)]
-    [InlineData(404, true, true, 0, 0)]
-    public async Task Check_AfterTheStep_CountsUntilTheNextRequest(int status, bool passes, bool isLate, int failed, int rejections)
-    {
-        var measured = await RunAsync(_server.Address, async (user, ct) =>
-        {
-            await user.StepAsync("get", ct => user.Http.GetAsync($"/{status}", ct));
-            if (isLate)
-            {
-                await user.StepAsync("next", ct => user.Http.GetAsync("/200", ct));
-            }
-
-            user.Check("one", passes);
-            user.Check("two", passes);
-        });
-
-        var step = measured.Steps["get"];
-        Assert.Equal((1, 1 - failed, failed, failed, rejections), (step.Http!.Failed, step.Ok, step.Failed, measured.ResponseFailed.Count, measured.CheckedRejections));
-        Assert.True(!isLate || measured.Steps["next"].Ok == 1);
+        Assert.Equal("HTTP 404×2", measured.Errors.Text());
     }
 
     [Fact]

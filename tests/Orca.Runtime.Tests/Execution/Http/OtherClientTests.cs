@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Net;
+using System.Net.Http.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Orca.Measurement;
@@ -23,7 +23,8 @@ public sealed class OtherClientTests : IAsyncLifetime
     {
         _server = await KestrelAsync(async context =>
         {
-            _log.Enqueue($"{context.Request.Path} {string.Join('|', context.Request.Headers)}");
+            var body = await new StreamReader(context.Request.Body).ReadToEndAsync(context.RequestAborted);
+            _log.Enqueue($"{context.Request.Path} {body} {string.Join('|', context.Request.Headers)}");
             context.Response.Headers.Location = "/s200";
             context.Response.StatusCode = int.TryParse(context.Request.Path.Value![^3..], out var status) ? status : 200;
             await Task.Delay(context.Request.Query.ContainsKey("hang") ? Timeout.Infinite : 0, context.RequestAborted);
@@ -38,34 +39,6 @@ public sealed class OtherClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Send_SharedClientWithRedirects_HasTheServersCountsInItsOwnRows()
-    {
-        var measured = await RunAsync(Target, async (user, ct) =>
-        {
-            await user.Http.GetAsync("/own", ct);
-            await _other.GetAsync("/s302", ct);
-            using var request = new HttpRequestMessage(HttpMethod.Put, $"/photos/{user.Iteration}/s404?sig=hidden");
-            _other.Send(request, ct);
-        }, iterations: 12, users: 3);
-
-        Assert.Equal(["GET /s200: 12 × 200", "GET /s302: 12 × 302", "PUT /photos/{id}/s404: 12 × 404, 12 failed"], Rows(measured));
-        Assert.Equal((48, 12, 12), (_log.Count, measured.Requests().Requests, measured.ResponseOk.Count));
-        Assert.Equal("GET /own", Assert.Single(measured.Endpoints, endpoint => endpoint.Value.Http.Requests > 0).Key);
-    }
-
-    [Theory]
-    [InlineData("/s500", "HTTP 500")]
-    [InlineData("/s503", "HTTP 503")]
-    public async Task Send_ErrorThatTheClientSwallows_FailsItsStepAndIteration(string path, string kind)
-    {
-        var measured =
-            await RunAsync(Target, async (user, _) => await user.StepAsync("call", async _ => await SwallowAsync(new(Target, path))));
-
-        Assert.Equal([kind, kind], [.. measured.Errors.Keys, .. measured.Steps["call"].Errors.Keys]);
-        Assert.Equal(1, Assert.Single(measured.OtherClients).Value.Http.Failed);
-    }
-
-    [Fact]
     public async Task Send_ClientWrapsAFailedHandshakeInAStep_IsExplainedByTheRequest()
     {
         var secure = new UriBuilder(Target) { Scheme = "https" }.Uri;
@@ -74,9 +47,8 @@ public sealed class OtherClientTests : IAsyncLifetime
             await SwallowAsync(secure);
             throw new InvalidOperationException("The channel is faulted.");
         }));
-        var other = Assert.Single(measured.OtherClients).Value.Http;
 
-        var cause = FailureCause.Find(measured.Errors, measured.Steps.Values, failed: 1, isDown: true, measured, [other]);
+        var cause = FailureCause.Find(measured.Errors, measured.Steps.Values, failed: 1, isDown: true, measured);
 
         Assert.Equal(("HttpRequestException.SecureConnectionError", "share-handler"), (cause.Kind, cause.Advice.Code));
     }
@@ -86,41 +58,38 @@ public sealed class OtherClientTests : IAsyncLifetime
     {
         var measured = await RunAsync(Target, async (user, _) => await user.StepAsync("call", async _ =>
         {
+            user.Expect("timeout");
             await SwallowAsync(new(Target, "/poll?hang"));
             await SwallowAsync(new(Target, "/poll"));
             throw new InvalidOperationException("The cart is empty.");
         }));
-        var other = Assert.Single(measured.OtherClients).Value.Http;
 
-        var cause = FailureCause.Find(measured.Errors, measured.Steps.Values, failed: 1, isDown: true, measured, [other]);
+        var cause = FailureCause.Find(measured.Errors, measured.Steps.Values, failed: 1, isDown: true, measured);
 
         Assert.Contains("InvalidOperationException: The cart is empty", cause.What);
     }
 
-    [Theory]
-    [InlineData(false, "TimeoutException")]
-    [InlineData(true, null)]
-    public async Task Send_Canceled_FailsItsIterationUnlessTheEndpointAnswers(bool answers, string? kind)
+    [Fact]
+    public async Task Send_CanceledBesideAnAnswerOfItsEndpoint_FailsItsIteration()
     {
         var measured = await RunAsync(Target, async (_, _) =>
         {
+            await SwallowAsync(new(Target, "/poll"));
             await SwallowAsync(new(Target, "/poll?hang"));
-            await (answers ? SwallowAsync(new(Target, "/poll")) : Task.CompletedTask);
         });
 
-        Assert.Equal((kind, 1), (measured.Errors.Keys.SingleOrDefault(), measured.OtherClients["GET /poll"].Http.Failed));
-        Assert.Matches(@"within (\d+ ms|[1-9][\d.]* s)", measured.OtherClients["GET /poll"].Http.Errors["TimeoutException"].Sample);
+        Assert.Equal("TimeoutException×1", measured.Errors.Text());
+        Assert.Matches(@"within (\d+ ms|[1-9][\d.]* s)", measured.Endpoints["GET /poll"].Http.Errors["TimeoutException"].Sample);
     }
 
     [Fact]
-    public async Task Send_BetweenAnOwnResponseAndItsCheck_LeavesThatOpenAndItsKeyMasked()
+    public async Task Send_AfterAFailedRequestWithAKey_LeavesThatKeyMasked()
     {
         var measured = await RunAsync(Target, async (user, ct) =>
         {
             user.Http.DefaultRequestHeaders.Add("X-Api-Key", "s3cr3t-4711-key");
             await user.Http.GetAsync("/s503", ct);
             await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => _other.GetAsync("/s200", ct)));
-            user.Check("sheds load", true);
             await user.StepAsync("quote", (step, _) =>
             {
                 using var secrets = ((Orca.Execution.Users.SimulatedUser)user).HideSecrets();
@@ -129,11 +98,11 @@ public sealed class OtherClientTests : IAsyncLifetime
             });
         });
 
-        Assert.Empty(measured.Errors);
+        Assert.Equal("HTTP 503×1", measured.Errors.Text());
     }
 
     [Fact]
-    public async Task Send_FromWorkThatTheStartBegan_IsOnlyShownAndHasNoKeyOfItsPath()
+    public async Task Send_FromWorkThatTheStartBegan_IsAStrayWithoutTheKeyOfItsPath()
     {
         var (go, heartbeat) = (new TaskCompletionSource(), Task.CompletedTask);
 
@@ -142,29 +111,15 @@ public sealed class OtherClientTests : IAsyncLifetime
             (_, _) => go.TrySetResult() ? heartbeat : Task.CompletedTask,
             start: (_, _) => Task.FromResult(heartbeat = BeatAsync()));
 
-        var row = measured.OtherClients["GET /{id}/s500"];
-        Assert.Equal((1, 0), (measured.ResponseOk.Count, row.Judged));
-        Assert.Equal($"GET {Target}{{id}}/s500", row.Http.Errors["500"].Facts.Request);
+        var row = measured.Endpoints["GET /{id}/s500"];
+        Assert.Equal((1, 1), (measured.Passed, measured.Strays));
+        Assert.Equal($"GET {Target}***/s500", row.Http.Errors["500"].Facts.Request);
 
         async Task BeatAsync()
         {
             await go.Task;
             await _other.GetAsync("/bot123456:AbCdEf1234567890XyZ/s500", TestContext.Current.CancellationToken);
         }
-    }
-
-    [Fact]
-    public async Task Send_ExpectedOrCheckedStatus_FailsNothing()
-    {
-        var measured = await PassAsync(Target, async (user, ct) =>
-        {
-            await _other.GetAsync("/s502", ct);
-            user.Check("sheds load", (await _other.GetAsync("/s503", ct)).StatusCode == HttpStatusCode.ServiceUnavailable);
-            user.Expect(500);
-            await _other.GetAsync("/s500", ct);
-        }, new() { Expect = ["502"] });
-
-        Assert.Equal(["GET /s500: 1 × 500", "GET /s502: 1 × 502", "GET /s503: 1 × 503, 1 failed"], Rows(measured));
     }
 
     [Theory]
@@ -174,13 +129,13 @@ public sealed class OtherClientTests : IAsyncLifetime
     {
         var measured = await RunAsync(hasTarget ? new("http://127.0.0.1:1/") : null!, (_, ct) => _other.GetAsync("/s500", ct));
 
-        Assert.Equal([$"GET {Target.Authority}/s500: 1 × 500, 1 failed"], Rows(measured));
+        Assert.Equal([$"GET {Target.Authority}/s500: 1 × 500, 1 failed"], Rows(hasTarget ? measured.OtherClients : measured.Endpoints));
         Assert.Equal(Target.Authority, measured.OtherHost);
-        Assert.Equal((failed, failed), (measured.ResponseFailed.Count, measured.OtherClients.Values.Single().Judged));
+        Assert.Equal((failed, failed), (measured.Failed, measured.Requests.Sum(http => http.Requests)));
     }
 
     [Fact]
-    public async Task Send_FromWorkThatAnEarlierIterationStarted_IsOnlyShown()
+    public async Task Send_FromWorkThatAnEarlierIterationStarted_IsAStray()
     {
         var (go, background) = (new TaskCompletionSource(), Task.CompletedTask);
 
@@ -191,8 +146,8 @@ public sealed class OtherClientTests : IAsyncLifetime
             await (user.Iteration == 1 && go.TrySetResult() ? background : Task.CompletedTask);
         }, iterations: 2);
 
-        Assert.Equal(["GET /s200: 2 × 200", "POST /s500: 1 × 500, 1 failed"], Rows(measured));
-        Assert.Equal((2, 0), (measured.ResponseOk.Count, measured.OtherClients["POST /s500"].Judged));
+        Assert.Equal(["GET /s200: 2 × 200", "POST /s500: 1 × 500, 1 failed"], Rows(measured.Endpoints));
+        Assert.Equal((2, 1), (measured.Passed, measured.Strays));
 
         async Task FlushAsync()
         {
@@ -213,7 +168,7 @@ public sealed class OtherClientTests : IAsyncLifetime
         await _other.GetAsync("/host/s500", TestContext.Current.CancellationToken);
         done.SetResult();
 
-        Assert.Equal([["GET /tea: 1 × 200"], ["GET /cake: 1 × 200"]], (await Task.WhenAll(runs)).Select(Rows));
+        Assert.Equal([["GET /tea: 1 × 200"], ["GET /cake: 1 × 200"]], (await Task.WhenAll(runs)).Select(run => Rows(run.Endpoints)));
         Assert.Equal(5, _log.Count);
         arrived.Dispose();
 
@@ -236,7 +191,7 @@ public sealed class OtherClientTests : IAsyncLifetime
         var watched = await PassAsync(Target, SendAsync);
         var ignored = await PassAsync(Target, SendAsync, new() { OtherClients = OtherClientMode.Ignore });
 
-        Assert.Equal((1, 0), (watched.OtherClients.Count, ignored.OtherClients.Count));
+        Assert.Equal((1, 0), (watched.Endpoints.Count, ignored.Endpoints.Count));
         Assert.Single(_log.Select(line => line.Split("traceparent")[0]).Distinct());
         Assert.All(_log, line => Assert.Equal(isInActivity, line.Contains("traceparent", StringComparison.Ordinal)));
 
@@ -244,7 +199,9 @@ public sealed class OtherClientTests : IAsyncLifetime
         {
             Activity.Current = null;
             using var activity = isInActivity ? new Activity("call").Start() : null;
-            await _other.PostAsync("/s200", new StringContent("tea"), ct);
+            using var content = JsonContent.Create("tea");
+            using var response = await _other.PostAsync("/s200", content, ct);
+            Assert.Same(content, response.RequestMessage!.Content);
         }
     }
 
@@ -289,22 +246,22 @@ public sealed class OtherClientTests : IAsyncLifetime
             await user.UseTokenAsync(async (_, ct) => ($"{(await _other.GetAsync("/s500", ct)).StatusCode}", TimeSpan.FromHours(1)), ct));
 
         Assert.Single(_log);
-        Assert.Empty(measured.OtherClients);
+        Assert.Empty(measured.Endpoints);
     }
 
     [Fact]
-    public async Task Send_ManyPaths_StaysWithinTheLimitOfEndpoints()
+    public async Task Send_ManyPathsOfAnotherHost_StaysWithinTheLimitOfEndpoints()
     {
         var measured = await RunAsync(
-            Target, (user, ct) => _other.GetAsync($"/x{user.Id}y{user.Iteration}z", ct), iterations: 10_000, users: 8);
+            new("http://127.0.0.1:1/"), (user, ct) => _other.GetAsync($"/x{user.Id}y{user.Iteration}z", ct), iterations: 10_000, users: 8);
 
         Assert.Equal(EndpointTable.Cap + 1, measured.OtherClients.Count);
         Assert.Equal((10_000, 10_000), (_log.Count, measured.OtherClients.Values.Sum(row => row.Http.Requests)));
     }
 
-    private static string[] Rows(ScenarioMeasurement measured) =>
+    private static string[] Rows(Dictionary<string, EndpointMeasurement> rows) =>
     [
-        .. from row in measured.OtherClients
+        .. from row in rows
            orderby row.Key
            let responses = string.Join(", ", row.Value.Http.Statuses.Select(status => $"{status.Value} × {status.Key}"))
            select $"{row.Key}: {responses}{(row.Value.Http.Failed > 0 ? $", {row.Value.Http.Failed} failed" : "")}",

@@ -1,15 +1,22 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Orca.Execution.Requests;
+namespace Orca.Execution.Http;
 
 /// <summary>Finds the errors that a GraphQL server reports in a successful response.</summary>
 internal static partial class GraphQlResponse
 {
-    public const string ErrorKind = "GraphQL";
-
     // Where @defer and subscriptions nest further results.
     private static readonly string[] Parts = ["incremental", "completed", "payload"];
+
+    /// <summary>Returns whether a request is one of GraphQL, by its path with the query, and by the start of its body.</summary>
+    public static bool IsAskedFor(string address, string body)
+    {
+        var path = address.Split('?')[0];
+        var mentionsQuery = $"{address} {body}".Contains("query", StringComparison.OrdinalIgnoreCase);
+        return path.TrimEnd('/').EndsWith("/graphql", StringComparison.OrdinalIgnoreCase) || Query().IsMatch(body)
+            || (mentionsQuery && path.Contains("/graphql/", StringComparison.OrdinalIgnoreCase));
+    }
 
     /// <summary>Describes a response to a query that is no result at all, such as a sign-in page. Returns null for a result.</summary>
     public static string? FindOtherContent(string body, string? type)
@@ -37,6 +44,11 @@ internal static partial class GraphQlResponse
         return FindInJson(body) ?? body.Split('\n').Where(line => line.Length < body.Length && ResultLine().IsMatch(line))
             .Select(line => FindInJson(line[line.IndexOf('{')..])).OfType<string>().FirstOrDefault();
     }
+
+    [GeneratedRegex(
+        """ "query" \s* : \s* " (\s|\\[nrt])* ((query|mutation|subscription|fragment)\b [^"{]*)? \{ (\s|\\[nrt])* \w+ [\s\\({}] """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex Query();
 
     [GeneratedRegex(@"^(data: ?)?\{""")]
     private static partial Regex ResultLine();
