@@ -4,8 +4,8 @@
 # list_named LABEL SCRIPT…: prints the words in their lines '# LABEL:', one on each line.
 list_named() { sed -nE "s/^# ($1): //p" "${@:2}" | xargs --no-run-if-empty -n 1; }
 
-# last_release: prints its tag or commit. 2.7 has no tag, and a release that is being made has its tag on HEAD.
-last_release() { git -C "${root:?}" describe --tags --abbrev=0 --match 'v[0-9]*' --exclude '*-*' HEAD^ 2>/dev/null || echo 0395b3f0; }
+# last_release: prints its tag or commit. 2.8 has no tag, and a release that is being made has its tag on HEAD.
+last_release() { git -C "${root:?}" describe --tags --abbrev=0 --match 'v[0-9]*' --exclude '*-*' HEAD^ 2>/dev/null || echo 1dcf8f52; }
 
 # choose_cases CASE…: sets $chosen to all of a part's cases, in their order.
 # With ORCA_CASES=release, it keeps those of the script's line '# Release:', and one other, which the minor version chooses.

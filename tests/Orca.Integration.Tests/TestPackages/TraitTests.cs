@@ -97,7 +97,7 @@ public sealed class TraitTests : IAsyncDisposable
     {
         await RefusedAsync(new Trait("NoTests"), "has no tests");
         await RefusedAsync(new Trait("Plain") { More = package => package.Contract("0.9.0") }, "Orca.Abstractions 0.9.0");
-        await RefusedAsync(new Trait("Plain") { More = package => package.Contract("2.9.0") }, "Update Orca to 2.9");
+        await RefusedAsync(new Trait("Plain") { More = package => package.Contract("3.1.0") }, "Update Orca to 3.1");
         await RefusedAsync(new Trait("Plain") { More = package => package.Depends("Microsoft.Extensions.Logging.Abstractions", "11.0.0") }, "Microsoft.Extensions.Logging.Abstractions, which Trait.Plain 1.0.0 needs, is on none of the feeds");
     }
 

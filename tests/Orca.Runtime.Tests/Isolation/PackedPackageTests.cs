@@ -26,7 +26,7 @@ public sealed class PackedPackageTests : IDisposable
     {
         File.Delete(Path.Combine(_shop.Folder, "nuget.config"));
         var leader = _shop.Options with { ExtraFeeds = [Feed] };
-        var resolved = await _shop.TryResolveAsync("Orca.TestPackages.Appointments", "2.8.0", leader);
+        var resolved = await _shop.TryResolveAsync("Orca.TestPackages.Appointments", OrcaVersion.Package, leader);
         if (resolved.Problems is [var unreachable, ..] && unreachable.What.Contains("cannot be reached", StringComparison.Ordinal) && Environment.GetEnvironmentVariable("CI") != "true")
         {
             Assert.Skip($"This machine's feed is away: {unreachable}");

@@ -222,9 +222,9 @@ public sealed class PackageResolverTests : IDisposable
     }
 
     [Theory]
-    [InlineData("2.9.0", "is built against Orca.Abstractions 2.9.0, but this Orca has 2.8.0")]
-    [InlineData("3.0.0", "is built against Orca.Abstractions 3.0.0, but this Orca has 2.8.0")]
-    [InlineData("0.9.0", "is built against Orca.Abstractions 0.9.0, but this Orca has 2.8.0")]
+    [InlineData("3.1.0", "is built against Orca.Abstractions 3.1.0, but this Orca has 3.0.0")]
+    [InlineData("4.0.0", "is built against Orca.Abstractions 4.0.0, but this Orca has 3.0.0")]
+    [InlineData("0.9.0", "is built against Orca.Abstractions 0.9.0, but this Orca has 3.0.0")]
     public async Task ResolveAsync_OtherContract_IsRefusedNamingBoth(string contract, string expected)
     {
         _shop.Add(TestPackage.WithTest("Acme.Tests").Contract(contract));

@@ -103,9 +103,9 @@ public sealed class TestPackageContentsTests : IDisposable
     {
         var installed = await _shop.InstallAsync(TestPackage.WithTest("Acme.Tests"));
         var nuspec = Path.Combine(installed.Folder, "acme.tests.nuspec");
-        await File.WriteAllTextAsync(nuspec, (await File.ReadAllTextAsync(nuspec, TestContext.Current.CancellationToken)).Replace("\"Orca.Abstractions\" version=\"2.0.0\"", "\"Orca.Abstractions\" version=\"2.9.0\""), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(nuspec, (await File.ReadAllTextAsync(nuspec, TestContext.Current.CancellationToken)).Replace("\"Orca.Abstractions\" version=\"2.0.0\"", "\"Orca.Abstractions\" version=\"3.1.0\""), TestContext.Current.CancellationToken);
 
-        Assert.Equal("Acme.Tests 1.0.0 is built against Orca.Abstractions 2.9.0, but this Orca has 2.8.0.", Workshop.OnlyProblem(TestPackageContents.Read(installed)).What);
+        Assert.Equal("Acme.Tests 1.0.0 is built against Orca.Abstractions 3.1.0, but this Orca has 3.0.0.", Workshop.OnlyProblem(TestPackageContents.Read(installed)).What);
     }
 
     [Fact]

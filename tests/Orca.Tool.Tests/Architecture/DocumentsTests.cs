@@ -219,7 +219,7 @@ public sealed partial class DocumentsTests
     private static partial Regex Fences();
 
     // A file that begins with these lines runs by itself, and tests/long/programs/run builds it.
-    [GeneratedRegex(@"^#:sdk Orca\.Sdk@2\.8\.0\n(#:package .*\n|using [\w.]+;\n)*")]
+    [GeneratedRegex(@"^#:sdk Orca\.Sdk@3\.0\.0\n(#:package .*\n|using [\w.]+;\n)*")]
     private static partial Regex SdkLine();
 
     [GeneratedRegex(@"(\.Threshold\(|--threshold )""(?<text>[^""]+)""")]
