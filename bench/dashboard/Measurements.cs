@@ -17,7 +17,7 @@ internal static class Measurements
     /// <summary>Opens a history of 1,000 runs right after the dashboard has started, and then a run of an hour.</summary>
     public static async Task HistoryAsync(Bench bench)
     {
-        string[] reports = [File.ReadAllText(Repository.PathOf("tests/Released/1.0/report.json")), File.ReadAllText(Repository.PathOf("tests/Released/2.0/report.json")), RunReportJson.Write(RichReport.Make(seconds: 30))];
+        string[] reports = [File.ReadAllText(Repository.PathOf("tests/Stored/1.0/report.json")), File.ReadAllText(Repository.PathOf("tests/Stored/2.0/report.json")), RunReportJson.Write(RichReport.Make(seconds: 30))];
         for (var i = 0; i < 999; i++)
         {
             bench.Folder.Write($"orca-reports/{i}/report.json", i == 0 ? reports[0][..^100] : reports[i % reports.Length]);

@@ -23,7 +23,7 @@ public sealed class HistoryTests : HostedDashboard
     [InlineData("2.1")]
     public async Task Report_OfAReleasedVersionInAnyLayout_IsListedAndOpens(string version)
     {
-        var json = await File.ReadAllTextAsync(Repository.PathOf("tests", "Released", version, "report.json"), Ct);
+        var json = await File.ReadAllTextAsync(Repository.PathOf("tests", "Stored", version, "report.json"), Ct);
         var whole = Workshop.Good(RunReportJson.Read(json));
         Write("as written", json);
         Write("a/b/nested ü#%", json.ReplaceLineEndings("\r\n"));
@@ -220,7 +220,7 @@ public sealed class HistoryTests : HostedDashboard
     public async Task History_SeriesOfOrca21_AreOneRowEach()
     {
         const string Comparison = "pr-4/20261226-133708-load-compare", Search = "20261226-140000-load-find";
-        var released = Repository.PathOf("tests", "Released", "2.1");
+        var released = Repository.PathOf("tests", "Stored", "2.1");
         foreach (var file in Directory.GetFiles(Path.Combine(released, "comparison"), "*.json", SearchOption.AllDirectories))
         {
             var folder = Path.GetRelativePath(Path.Combine(released, "comparison"), Path.GetDirectoryName(file)!);

@@ -14,6 +14,6 @@ public sealed class ReleasedRoutesTests : HostedDashboard
             from method in endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods
             select $"{method} {endpoint.RoutePattern.RawText}";
 
-        Faults.None(File.ReadLines(ReleasedRecord.PathOf("routes.txt", "2.7")).Except(mapped));
+        Faults.None(File.ReadLines(ReleasedRecord.PathOf("routes.txt")).Except(mapped));
     }
 }

@@ -170,7 +170,7 @@ public sealed class TrendTests : HostedDashboard
     [InlineData("2.5", "utf-16")]
     public async Task ReadFinal_ReleasedReport_HasAllFiguresAndNoInterval(string release, string encoding)
     {
-        var json = ReleasedRecord.Read("report.json", release);
+        var json = StoredRecord.Read("report.json", release);
         var path = Path.Combine(Shop.Folder, "report.json");
         await File.WriteAllTextAsync(path, json, Encoding.GetEncoding(encoding), Ct);
 

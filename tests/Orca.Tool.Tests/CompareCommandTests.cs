@@ -88,5 +88,5 @@ public sealed class CompareCommandTests : IDisposable
         static IEnumerable<JsonNode> Below(JsonNode node) => ((node as JsonObject)?.Select(member => member.Value) ?? node as JsonArray ?? []).OfType<JsonNode>().SelectMany(child => Below(child).Append(child));
     });
 
-    private static JsonNode Released(string version) => JsonNode.Parse(File.ReadAllText(Repository.PathOf($"tests/Released/{version}/report.json")))!;
+    private static JsonNode Released(string version) => JsonNode.Parse(StoredRecord.Read("report.json", version))!;
 }

@@ -49,6 +49,6 @@ public sealed class OtherDocumentsTests : IDisposable
 
     [Fact]
     public void Refuse_ReportOfARelease_IsRecognized() => Assert.All(
-        Directory.GetFiles(Repository.PathOf("tests", "Released"), "report.json", SearchOption.AllDirectories).DefaultIfEmpty("none"),
+        Directory.GetFiles(Repository.PathOf("tests", "Stored"), "report.json", SearchOption.AllDirectories).DefaultIfEmpty("none"),
         file => Assert.Contains("the report of a run", OtherDocuments.Refuse(file)?.What));
 }

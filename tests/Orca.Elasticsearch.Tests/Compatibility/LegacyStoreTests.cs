@@ -12,7 +12,7 @@ public sealed class LegacyStoreTests : IDisposable
     public LegacyStoreTests()
     {
         Directory.CreateDirectory(_spool.At("run"));
-        foreach (var segment in Directory.GetFiles(Repository.PathOf("tests", "Released", "1.0", "spool")))
+        foreach (var segment in Directory.GetFiles(Repository.PathOf("tests", "Stored", "1.0", "spool")))
         {
             File.Copy(segment, _spool.At("run", Path.GetFileName(segment)));
         }

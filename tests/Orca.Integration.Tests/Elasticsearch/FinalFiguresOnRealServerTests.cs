@@ -83,11 +83,11 @@ public sealed class FinalFiguresOnRealServerTests
         await SetUpAsReleasedAsync(templates);
         var old = ReadReleasedDocuments(release).Replace("-default\"", $"-{_swarm}\"", StringComparison.Ordinal);
         await StoreServer.SendAsync(HttpMethod.Post, "_bulk?refresh=true", old);
-        var json = ReleasedRecord.Read("report.json", release);
+        var json = StoredRecord.Read("report.json", release);
         var oldId = $"{JsonNode.Parse(json)!["runId"]}";
 
         // That report has counts of work, and stamps.
-        var added = Workshop.Good(RunReportJson.Read(ReleasedRecord.Read("report.json", "2.5"))) with { RunId = "new" };
+        var added = Workshop.Good(RunReportJson.Read(StoredRecord.Read("report.json", "2.5"))) with { RunId = "new" };
         await StoreServer.StoreAsync(_swarm, added);
 
         await CheckFiguresAsync(RunReportJson.Write(added));
@@ -113,7 +113,7 @@ public sealed class FinalFiguresOnRealServerTests
 
         await StoreServer.SendAsync(HttpMethod.Post, "_bulk?refresh=true", stored);
 
-        var json = ReleasedRecord.Read("report.json", "2.6");
+        var json = StoredRecord.Read("report.json", "2.6");
         await CheckFiguresAsync(json, addedLater: ["expected_errors_share", "unfinished_share"]);
         using var archive = await OpenAsync();
         Assert.Equal(Workshop.Good(RunReportJson.Read(json)).Fingerprint, Assert.Single((await archive.ListAsync(Token)).Runs).Fingerprint);
@@ -148,16 +148,16 @@ public sealed class FinalFiguresOnRealServerTests
         select ($"{subject.Kind} {subject.Scenario} {subject.Name} {value.Key}", value.Value)).ToDictionary());
 
     private static string ReadReleasedDocuments(string release) => string.Concat(release == "1.0"
-        ? Directory.GetFiles(ReleasedRecord.PathOf("spool", release)).SelectMany(file => LegacySpool.Read(File.ReadAllBytes(file), out _))
+        ? Directory.GetFiles(StoredRecord.PathOf("spool", release)).SelectMany(file => LegacySpool.Read(File.ReadAllBytes(file), out _))
             .Select(document => Encoding.UTF8.GetString(document.Lines))
-        : File.ReadLines(Directory.GetFiles(ReleasedRecord.PathOf("unsent", release)).Single()).Skip(1).Select(line => $"{line}\n"));
+        : File.ReadLines(Directory.GetFiles(StoredRecord.PathOf("unsent", release)).Single()).Skip(1).Select(line => $"{line}\n"));
 
     /// <summary>Gives only this swarm the templates of a release. Those of 1.0 are transcribed from its code.</summary>
     private async Task SetUpAsReleasedAsync(string release)
     {
         var file = release is "1.0" or "2.0"
             ? Repository.PathOf("tests", "Orca.Integration.Tests", "Elasticsearch", "Templates", $"{release}.json")
-            : ReleasedRecord.PathOf("templates.json", release);
+            : StoredRecord.PathOf("templates.json", release);
         var text = (await File.ReadAllTextAsync(file, Token))
             .Replace("-*\"", $"-{_swarm}\"", StringComparison.Ordinal)
             .Replace("\"priority\": 500", "\"priority\": 600", StringComparison.Ordinal)

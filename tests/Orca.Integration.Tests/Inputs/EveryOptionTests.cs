@@ -131,7 +131,7 @@ public sealed class EveryOptionTests
     [
         "validate Acme.Probe", "validate ../requests.http", "list Acme.Probe", "lock ../plan.json", "new --from TARGET/",
         "new --from ../requests.http", "report ../failed/other.json",
-        "compare RELEASED/comparison/baseline RELEASED/comparison/new", "history --out RELEASED/..",
+        "compare STORED/comparison/baseline STORED/comparison/new", "history --out STORED/..",
         "drones --redis REDIS", "runs --redis REDIS", "load none pause --redis REDIS", "stop none --redis REDIS",
         "elastic setup --elastic TARGET", "elastic replay --elastic TARGET", "elastic files", "elastic dashboards",
         "drone --redis REDIS --allow * --name one", "watch --redis REDIS --process IDLE", "dashboard --listen http://LISTEN",
@@ -188,7 +188,7 @@ public sealed class EveryOptionTests
     public async Task Option_OfAnotherCommand_ChangesWhatItLeavesBehind(string line)
     {
         await using var bench = await ProbeBench.StartAsync();
-        var report = File.ReadAllText(Repository.PathOf("tests/Released/2.5/report.json"));
+        var report = File.ReadAllText(Repository.PathOf("tests/Stored/2.5/report.json"));
         bench.Folder.Write("failed/other.json", report.Replace("\"passed\",", "\"failed\",").Replace("\"exitCode\": 0", "\"exitCode\": 1"));
         var command = FindCommand(line);
         var isService = command.Name is "drone" or "watch" or "dashboard";

@@ -118,7 +118,7 @@ internal sealed class ProbeBench : IAsyncDisposable
         .. line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => word.Replace('~', ' ').Replace("TARGET", _target.Url)
             .Replace("CLOSED", $"127.0.0.1:{_closedPort}").Replace("ENDPOINT", _redis.Endpoint).Replace("REDIS", _redis.PatientAddress)
             .Replace("LISTEN", $"127.0.0.1:{_dashboardPort}")
-            .Replace("IDLE", $"{_idle.Id}").Replace("RELEASED", Repository.PathOf("tests", "Released", "2.5"))),
+            .Replace("IDLE", $"{_idle.Id}").Replace("STORED", Repository.PathOf("tests", "Stored", "2.5"))),
     ];
 
     /// <summary>Runs a command of the tool, or with <c>program</c> a compiled load.cs.</summary>

@@ -111,7 +111,7 @@ public sealed class LegacyFilesTests
 
     private static Outcome<RunPlan> ReadPlan(string json) => PlanFile.Read([new PlanLayer("orca.json", json)], new PlanReadOptions());
 
-    private static string Stored(string name) => File.ReadAllText(Repository.PathOf("tests", "Released", "1.0", name));
+    private static string Stored(string name) => File.ReadAllText(Repository.PathOf("tests", "Stored", "1.0", name));
 
     private static IEnumerable<JsonNode> Walk(JsonNode? node) => node switch
     {

@@ -47,7 +47,7 @@ public sealed class ResultSummaryTests
 
         static IEnumerable<string> Read(params string[] names) =>
             from name in names
-            from file in Directory.GetFiles(Repository.PathOf("tests", "Released"), name, SearchOption.AllDirectories)
+            from file in Directory.GetFiles(Repository.PathOf("tests", "Stored"), name, SearchOption.AllDirectories)
             select File.ReadAllText(file);
     }
 

@@ -9,22 +9,28 @@ using Orca.Tests.Tool;
 
 namespace Orca.Tests.Released;
 
-/// <summary>The command lines of a release work, for the tool and for a program.</summary>
+/// <summary>The command lines of Orca 2.8 work, for the tool and for a program.</summary>
 /// <remarks>These tests see only what a shell sees, whatever parses the arguments.</remarks>
-public abstract class ReleasedCommandsTests(string release, string version, string verdict, string slowest) : IDisposable
+public sealed class ReleasedCommandsTests : IDisposable
 {
+    private const string Version = "1.8.0";
+
     // Ends a command before it does anything. It comes last, so that a parser finds any other fault first.
     private const string Unknown = "--no-such-option";
 
-    private readonly TempFolder _folder = ReleasedRecord.Copy(release);
+    private readonly TempFolder _folder = ReleasedRecord.Copy();
+
+    public ReleasedCommandsTests()
+    {
+        foreach (var file in (string[])["orca.json", "orca.lock.json", "report.json"])
+        {
+            File.Copy(StoredRecord.PathOf(file, "2.8"), _folder.At(file));
+        }
+    }
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    public void Dispose()
-    {
-        _folder.Dispose();
-        GC.SuppressFinalize(this);
-    }
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Tool_EachOptionOfEachCommand_IsKnown()
@@ -51,9 +57,9 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
     [Fact]
     public async Task Tool_OnStoredPackageAndReport_ShowsTheirContents()
     {
-        Assert.Contains("program", Succeeded(await RunToolAsync($"list load@{version} --feed feed --cache cache")));
-        Assert.Contains(verdict, Succeeded(await RunToolAsync("report . --rebuild --exit-code")));
-        Assert.Contains(slowest, Succeeded(await RunToolAsync("report . --json")));
+        Assert.Contains("program", Succeeded(await RunToolAsync($"list load@{Version} --feed feed --cache cache")));
+        Assert.Contains("All 9 thresholds passed", Succeeded(await RunToolAsync("report . --rebuild --exit-code")));
+        Assert.Contains("173.927924", Succeeded(await RunToolAsync("report . --json")));
     }
 
     [Fact]
@@ -62,7 +68,7 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
     {
         await using var target = await StartTargetAsync();
 
-        var line = $"run load@{version} -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 -o out --quiet";
+        var line = $"run load@{Version} -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 -o out --quiet";
         Succeeded(await OrcaProcess.RunAsync(_folder.Path, line.Split(' ')));
 
         AssertReport(iterations: 20);
@@ -99,7 +105,7 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
     {
         await using var target = await StartTargetAsync();
         var address = target.Urls.Single();
-        ZipFile.ExtractToDirectory(_folder.At("feed", $"load.{version}.nupkg"), _folder.At("program"));
+        ZipFile.ExtractToDirectory(_folder.At("feed", $"load.{Version}.nupkg"), _folder.At("program"));
         foreach (var library in Directory.EnumerateFiles(AppContext.BaseDirectory, "*.dll"))
         {
             File.Copy(library, _folder.At("program", "lib", "net10.0", Path.GetFileName(library)));
@@ -145,22 +151,3 @@ public abstract class ReleasedCommandsTests(string release, string version, stri
 
     private Task<OrcaProcess> RunProgramAsync(string line) => OrcaProcess.RunProgramAsync(_folder.At("program", "lib", "net10.0", "load.dll"), _folder.Path, line.Split(' '));
 }
-
-public sealed class ReleasedCommandsOf20Tests() : ReleasedCommandsTests("2.0", "1.0.0", "All 3 thresholds held", "14.588295");
-
-public sealed class ReleasedCommandsOf21Tests() : ReleasedCommandsTests("2.1", "1.1.0", "All 4 thresholds held", "9.868833");
-
-public sealed class ReleasedCommandsOf22Tests() : ReleasedCommandsTests("2.2", "1.2.0", "All 6 thresholds held", "959.017757");
-
-public sealed class ReleasedCommandsOf23Tests() : ReleasedCommandsTests("2.3", "1.3.0", "All 7 thresholds held", "63.911949");
-
-public sealed class ReleasedCommandsOf24Tests() : ReleasedCommandsTests("2.4", "1.4.0", "All 9 thresholds held", "375.352772");
-
-[Trait("Duration", "Slow")]
-public sealed class ReleasedCommandsOf25Tests() : ReleasedCommandsTests("2.5", "1.5.0", "All 9 thresholds held", "82.946365");
-
-[Trait("Duration", "Slow")]
-public sealed class ReleasedCommandsOf26Tests() : ReleasedCommandsTests("2.6", "1.6.0", "All 9 thresholds held", "59.345528");
-
-[Trait("Duration", "Slow")]
-public sealed class ReleasedCommandsOf27Tests() : ReleasedCommandsTests("2.7", "1.7.0", "All 9 thresholds passed", "106.268203");

@@ -19,8 +19,7 @@ public sealed class ReleasedConfigurationTests
     private static readonly string[] Required =
         ["Orca:Plan=orca.json", "Orca:AllowedPackages:0=*", "Orca:Redis:Endpoints:0=redis.example:6379", "Orca:Elasticsearch:Url=https://elastic.example"];
 
-    public static TheoryData<string> Lines =>
-        [.. ((string[])["2.0", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6", "2.7"]).SelectMany(ReadLines).Distinct()];
+    public static TheoryData<string> Lines => [.. File.ReadLines(ReleasedRecord.PathOf("configuration.txt"))];
 
     [Theory]
     [MemberData(nameof(Lines))]
@@ -48,6 +47,4 @@ public sealed class ReleasedConfigurationTests
         var bound = new ConfigurationBuilder().AddJsonStream(options).Build();
         Assert.All(settings.Select(setting => setting.Split('=', 2)), pair => Assert.Equal(pair[1], bound[pair[0]], ignoreCase: true));
     }
-
-    private static IEnumerable<string> ReadLines(string release) => File.ReadLines(ReleasedRecord.PathOf("configuration.txt", release));
 }

@@ -8,12 +8,12 @@ using Orca.Tests.Tool;
 
 namespace Orca.Tests.Released;
 
-/// <summary>Runs a program that a release built, with today's libraries.</summary>
+/// <summary>Runs a program that Orca 2.8 built, with today's libraries.</summary>
 internal static class ReleasedProgram
 {
     /// <summary>Starts a site, and runs the program of a package against it on two drones. The run must pass.</summary>
     public static async Task PassAsync(
-        string release, string package, Action<WebApplication> map, Action<IServiceCollection>? addServices = null, params string[] options)
+        string package, Action<WebApplication> map, Action<IServiceCollection>? addServices = null, params string[] options)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -24,7 +24,7 @@ internal static class ReleasedProgram
         await target.StartAsync(TestContext.Current.CancellationToken);
 
         using var folder = new TempFolder();
-        ZipFile.ExtractToDirectory(ReleasedRecord.PathOf(package, release), folder.At("program"));
+        ZipFile.ExtractToDirectory(ReleasedRecord.PathOf(package), folder.At("program"));
         var program = Directory.GetFiles(folder.At("program", "lib", "net10.0"), "*.dll").Single();
         foreach (var library in Directory.EnumerateFiles(AppContext.BaseDirectory, "*.dll"))
         {
@@ -32,7 +32,7 @@ internal static class ReleasedProgram
         }
 
         // A built program reads its environments from the current folder.
-        foreach (var plan in Directory.EnumerateFiles(Path.GetDirectoryName(ReleasedRecord.PathOf(package, release))!, "orca.*.json"))
+        foreach (var plan in Directory.EnumerateFiles(Path.GetDirectoryName(ReleasedRecord.PathOf(package))!, "orca.*.json"))
         {
             File.Copy(plan, folder.At(Path.GetFileName(plan)));
         }

@@ -7,7 +7,7 @@ using Reply = Microsoft.AspNetCore.Http.Results;
 
 namespace Orca.Tests.Released.Sites;
 
-/// <summary>The API that the tokens, counts, profiles, and leak in <c>tests/Released</c> come from. It also issues the tokens.</summary>
+/// <summary>The API of the released test with tokens, which it issues, and of the counts and the leak in <c>tests/Stored</c>.</summary>
 public sealed class BooksSite
 {
     private static readonly ActivitySource Database = new("Books.Database");
@@ -29,7 +29,6 @@ public sealed class BooksSite
 
     public void Map(WebApplication app)
     {
-        app.MapGet("/books/counts", () => new { Counts.Requests, Counts.OfClient, Counts.OfReaders });
         app.MapPost("/books/token", IssueAsync);
         app.MapGet("/books", List);
         app.MapGet("/books/shelf", ReadShelfAsync);

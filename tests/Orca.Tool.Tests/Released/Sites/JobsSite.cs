@@ -20,7 +20,6 @@ public sealed class JobsSite
 
     public void Map(WebApplication app)
     {
-        app.MapGet("/jobs/counts", () => new { Counts.Jobs, Counts.Polls, Counts.Items, Counts.Closed });
         app.MapGet("/jobs/items", () => Enumerable.Range(11, 4).Select(id => new { id, name = $"Poster {id}" }));
         app.MapPost("/jobs/key", () => Key);
         app.MapDelete("/jobs/key", (string key) => key == Key ? Reply.Ok(Interlocked.Increment(ref _closed)) : Reply.NotFound());

@@ -6,20 +6,18 @@ using Reply = Microsoft.AspNetCore.Http.Results;
 
 namespace Orca.Tests.Released.Sites;
 
-/// <summary>The application that the tests of pages in <c>tests/Released</c> were written for.</summary>
+/// <summary>The application that the test of pages in <c>tests/Released</c> was written for.</summary>
 internal sealed class NotesSite
 {
     private readonly ConcurrentDictionary<string, string> _tokensBySession = new();
     private readonly ConcurrentDictionary<string, string> _notes = new();
-    private int _calls;
     private int _styles;
 
-    /// <summary>Gets how many notes were stored, background calls accepted, and style sheets sent.</summary>
-    public (int Notes, int Calls, int Styles) Counts => (_notes.Count, _calls, _styles);
+    /// <summary>Gets how many notes were stored, and style sheets sent.</summary>
+    public (int Notes, int Styles) Counts => (_notes.Count, _styles);
 
     public void Map(WebApplication app)
     {
-        app.MapGet("/counts", () => new { Counts.Notes, Counts.Calls, Counts.Styles });
         app.MapGet("/site.css", () => Reply.Text($"/* {Interlocked.Increment(ref _styles)} */", "text/css"));
         app.MapGet("/login", () => Page("""
             <link rel="stylesheet" href="/site.css">
@@ -35,16 +33,6 @@ internal sealed class NotesSite
             """));
         app.MapPost("/notes", SaveAsync);
         app.MapGet("/notes/{id}", (string id) => Page($"""<h1>{WebUtility.HtmlEncode(_notes[id])}</h1><a href="/notes">All notes</a>"""));
-        app.Map("/api/{**path}", (HttpRequest request) =>
-        {
-            if (TokenOf(request) is not { } token || request.Headers["X-CSRF-Token"] != token)
-            {
-                return Reply.StatusCode(403);
-            }
-
-            Interlocked.Increment(ref _calls);
-            return Reply.Json(new { ok = true });
-        });
     }
 
     private static IResult Page(string html) => Reply.Text($"<!doctype html><title>Notes</title>{html}", "text/html");

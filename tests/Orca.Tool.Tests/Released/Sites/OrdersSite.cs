@@ -31,7 +31,6 @@ public sealed class OrdersSite
     public void Map(WebApplication app)
     {
         app.UseAntiforgery();
-        app.MapGet("/orders/counts", () => new { Counts.Orders, Counts.Found, Counts.Circuits });
         app.MapGet("/orders/stock", () => "In stock");
         app.MapGet("/_framework/blazor.web.js", () => Reply.Text("// Orca runs no scripts.", "text/javascript"));
         app.MapRazorComponents<OrdersPage>().AddInteractiveServerRenderMode();
