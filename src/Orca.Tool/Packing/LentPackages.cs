@@ -8,8 +8,8 @@ namespace Orca.Tool.Packing;
 
 /// <summary>The folder from which a program borrows the packages for <c>--elastic</c> and <c>--otlp</c>.</summary>
 /// <remarks>
-/// Orca.Elasticsearch only fits its own release, and programs before 2.7 load whatever they get. So for another release,
-/// it comes from the program's feeds. Orca.OpenTelemetry uses one interface that never changes, and fits all releases.
+/// Orca.Elasticsearch only fits its own release, and Orca.OpenTelemetry its own major version. For any other program,
+/// they come from its feeds.
 /// </remarks>
 internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
 {
@@ -23,10 +23,12 @@ internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
     public static async Task<Outcome<LentPackages>> ChooseAsync(string program, List<string> arguments, CancellationToken ct)
     {
         var configuration = ConfiguredValues.FromEnvironment();
-        var parsed = new Command("load-test").AddOptions([RunOptions.Elastic, ProgramArguments.Help, .. RunOptions.Packages])
+        var parsed = new Command("load-test")
+            .AddOptions([RunOptions.Elastic, RunOptions.Otlp, ProgramArguments.Help, .. RunOptions.Packages])
             .Parse(arguments, ProgramArguments.Syntax);
         var wantsStore = parsed.Has(RunOptions.Elastic) || !string.IsNullOrWhiteSpace(configuration["Elasticsearch:Url"]);
-        if (!wantsStore || parsed.Has(ProgramArguments.Help))
+        var wantsExport = parsed.Has(RunOptions.Otlp);
+        if (!(wantsStore || wantsExport) || parsed.Has(ProgramArguments.Help))
         {
             return Own;
         }
@@ -39,7 +41,14 @@ internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
 
         // Programs of 2.0 borrow nothing.
         var release = packages.Release;
-        if (release == OrcaVersion.Package || release.StartsWith("2.0.", StringComparison.Ordinal) || packages.Versions.ContainsKey(Store))
+        var isOfThisMajor = release.Split('.')[0] == OrcaVersion.Number.Split('.')[0];
+        (OptionalPackage Package, bool IsNeeded)[] wanted =
+        [
+            (OptionalPackage.Elasticsearch, wantsStore && release != OrcaVersion.Package),
+            (OptionalPackage.OpenTelemetry, wantsExport && !isOfThisMajor),
+        ];
+        var missing = wanted.Where(one => one.IsNeeded && !packages.Versions.ContainsKey(one.Package.Name)).ToList();
+        if (missing is [] || release.StartsWith("2.0.", StringComparison.Ordinal))
         {
             return Own;
         }
@@ -51,16 +60,23 @@ internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
         });
         var configured = configuration.GetSection(nameof(OrcaOptions.Feeds)).GetChildren().Select(feed => feed.Value).OfType<string>();
         feeds = feeds with { ExtraFeeds = [.. configured, .. parsed.GetAll(RunOptions.Feed)] };
-        var installed = await OptionalPackage.Elasticsearch.FetchAsync(release, feeds, TimeProvider.System, ct).ConfigureAwait(false);
-        if (!installed.TryGet(out var files, out problems))
+        List<string> lent = isOfThisMajor ? [.. Directory.GetFiles(AppContext.BaseDirectory, "*OpenTelemetry*.dll")] : [];
+        foreach (var (package, _) in missing)
         {
-            return new Problem($"{Path.GetFileName(program)} uses Orca {release}, so it needs {Store} {release}. {problems[0].What}")
+            var installed = await package.FetchAsync(release, feeds, TimeProvider.System, ct).ConfigureAwait(false);
+            if (!installed.TryGet(out var files, out problems))
             {
-                Advice = $"Add --feed with a feed that has it, or let the test use Orca {OrcaVersion.Package}, like the tool.",
-            };
+                var name = Path.GetFileName(program);
+                return new Problem($"{name} uses Orca {release}, so it needs {package.Name} {release}. {problems[0].What}")
+                {
+                    Advice = $"Add --feed with a feed that has it, or let the test use Orca {OrcaVersion.Package}, like the tool.",
+                };
+            }
+
+            lent.AddRange(files);
         }
 
-        return Collect([.. files, .. Directory.GetFiles(AppContext.BaseDirectory, "*OpenTelemetry*.dll")]);
+        return Collect([.. lent]);
     }
 
     public void Dispose()
@@ -87,7 +103,7 @@ internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             folder?.Delete(recursive: true);
-            return new Problem($"Orca can't copy {Store} to {Path.GetTempPath()}: {e.Message}");
+            return new Problem($"Orca can't copy the test's optional packages to {Path.GetTempPath()}: {e.Message}");
         }
     }
 }
