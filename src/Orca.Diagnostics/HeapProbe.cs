@@ -102,11 +102,16 @@ internal sealed class HeapProbe : IHeapProbe
         }
 
         var watchers = Offering(listed, missing);
-        if (Array.Find(watchers, watcher => !watcher.AllowsLeakTests || watcher.Format != WatchMessages.Format) is { } unwilling)
+        if (watchers.Select(WatchMessages.FindMismatch).OfType<string>().FirstOrDefault() is { } mismatch)
+        {
+            return new Problem(mismatch) { Advice = "Run the same major version of Orca on the leader and all watchers." };
+        }
+
+        if (Array.Find(watchers, watcher => !watcher.AllowsLeakTests) is { } unwilling)
         {
             return new Problem($"Watcher {Label(unwilling, [])} (Orca {TargetText.Name(unwilling.Version)}) doesn't allow leak tests.")
             {
-                Advice = "They pause the service. To allow that, start a watcher of Orca 2.5 or later with '--allow-leak-tests'.",
+                Advice = "They pause the service. To allow that, start the watcher with '--allow-leak-tests'.",
             };
         }
 

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Orca.Diagnostics.Model;
+using Orca.Swarm;
 
 namespace Orca.Diagnostics.Watching;
 
@@ -15,10 +16,15 @@ namespace Orca.Diagnostics.Watching;
 /// </remarks>
 internal static class WatchMessages
 {
-    /// <summary>Both sides need the same. It changes with any message or observation, except for a field that 2.4 can skip.</summary>
-    public const int Format = 1;
+    /// <summary>Both sides need the same. A new optional field keeps it, and any other change to a message raises it.</summary>
+    public const int Format = 2;
 
     private const int MaxUnpacked = 32 << 20;
+
+    /// <summary>Returns why this leader can't use a watcher, or null if it can.</summary>
+    public static string? FindMismatch(ListedWatcher watcher) => watcher.Format == Format ? null
+        : $"Watcher {TargetText.Clean(watcher.Name, 60)} runs Orca {TargetText.Name(watcher.Version)}, "
+            + $"which doesn't fit Orca {OrcaVersion.Number}.";
 
     public static byte[] Write(WatchOrder order) => JsonSerializer.SerializeToUtf8Bytes(order, WatchJson.Default.WatchOrder);
 

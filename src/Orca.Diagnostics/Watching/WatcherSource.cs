@@ -141,10 +141,9 @@ internal sealed class WatcherSource(EventPipeSource local, WatchChannel channel)
     private void Ask(ListedWatcher watcher, Wish wish)
     {
         var name = TargetText.Clean(watcher.Name, 60);
-        if (watcher.Format != WatchMessages.Format)
+        if (WatchMessages.FindMismatch(watcher) is { } mismatch)
         {
-            wish.Model.NoteLoss(
-                $"Watcher {name} runs Orca {TargetText.Name(watcher.Version)}, which doesn't fit Orca {OrcaVersion.Number}. Update it.");
+            wish.Model.NoteLoss($"{mismatch} Update it.");
             return;
         }
 

@@ -42,7 +42,7 @@ internal sealed class SwarmWatch(
     public IReadOnlyList<ListedDrone> Drones => IsSwarm
         ? _drones
         : [.. board.Going.SelectMany(run => (run.Tracker.News.Progress?.Members ?? []).Select(member =>
-            new ListedDrone(member.Drone, member.Host, OrcaVersion.Number, run.Id) { Location = member.Location }))];
+            ListedDrone.Own(member.Drone, member.Host, run.Id) with { Location = member.Location }))];
 
     /// <summary>Gets why Redis doesn't answer, or null.</summary>
     public Problem? Outage => _outage;

@@ -20,7 +20,7 @@ internal sealed class Drone(DroneOptions options)
     private long _since;
 
     private ListedDrone Listed =>
-        new(options.Drone, options.Host, OrcaVersion.Number, _run) { Life = options.Life, Location = options.Location };
+        ListedDrone.Own(options.Drone, options.Host, _run) with { Life = options.Life, Location = options.Location };
 
     /// <summary>Works until canceled.</summary>
     public async Task RunAsync(CancellationToken ct)
@@ -194,8 +194,8 @@ internal sealed class Drone(DroneOptions options)
 
     private RunEntry[] ListVacant(Register[] runs) =>
     [
-        .. runs.Where(run => !_noSpareFor.Contains(run.Name) || IsDueAgain(run.Name)).Select(run => SwarmJson.Read<RunEntry>(run))
-            .OfType<RunEntry>().Where(run => run.Vacancies?.Contains(options.Location) == true).OrderBy(run => run.Announced),
+        .. SwarmJson.ReadOwn<RunEntry>(runs.Where(run => !_noSpareFor.Contains(run.Name) || IsDueAgain(run.Name)))
+            .Where(run => run.Vacancies?.Contains(options.Location) == true).OrderBy(run => run.Announced),
     ];
 
     // A run's leader may be gone. If another one takes over, this drone finds the run again.
@@ -207,15 +207,18 @@ internal sealed class Drone(DroneOptions options)
 
     private RunEntry? ReadEntry(Register run)
     {
-        var entry = SwarmJson.Read<RunEntry>(run);
-        if (entry is null && SwarmJson.Read<RunHeader>(run) is { V: not RunDocument.ProtocolVersion } other
-            && string.Equals(other.Phase, nameof(RunPhase.Announcing), StringComparison.OrdinalIgnoreCase))
+        if (SwarmJson.Read<RunHeader>(run) is not { Mismatch: { } mismatch } other)
         {
-            _considered.Add(run.Name);
-            DroneLog.DocumentRefused(options.Logger, options.Drone, run.Name, SwarmJson.OtherVersion(other.V));
+            return SwarmJson.Read<RunEntry>(run);
         }
 
-        return entry;
+        if (string.Equals(other.Phase, nameof(RunPhase.Announcing), StringComparison.OrdinalIgnoreCase))
+        {
+            _considered.Add(run.Name);
+            DroneLog.DocumentRefused(options.Logger, options.Drone, run.Name, mismatch);
+        }
+
+        return null;
     }
 
     // The version is the store's time, so that a restarted drone replaces its earlier life, and anyone can see who is alive.

@@ -53,6 +53,12 @@ internal sealed partial class Leader
         while (!await TryAnnounceAsync())
         {
             await _view.ReadAsync(ct);
+            if (_view.Mismatch is { } mismatch)
+            {
+                var taken = new Problem($"Run {_options.RunId} already exists. {mismatch.What}") { Advice = "Choose another run ID." };
+                return new(ExitCode.BadInput, null, [taken]);
+            }
+
             if (!Leads && _view.Document is { } other)
             {
                 // The first leader with this key may have died just before it listed the run.
@@ -140,6 +146,11 @@ internal sealed partial class Leader
 
     private async Task<RunResult?> FindNothingToLeadAsync(long? firstBeat, CancellationToken ct)
     {
+        if (_view.Mismatch is { } mismatch)
+        {
+            return new(ExitCode.BadInput, null, [mismatch with { Advice = "Let the Orca that began the run finish it." }]);
+        }
+
         if (_view.Document is { IsOver: true } over)
         {
             // Its leader may have died just before it listed the end.

@@ -35,6 +35,9 @@ internal sealed class LeaderView(LeaderOptions options)
     /// <summary>The version of a later run document that isn't valid, or 0. Someone else has written it.</summary>
     public long ForeignVersion { get; private set; }
 
+    /// <summary>Gets the problem of a run whose only known document is of another protocol, or null.</summary>
+    public Problem? Mismatch { get; private set; }
+
     /// <summary>The first request from another process to end the load, or null.</summary>
     public StopRequest? Stop { get; private set; }
 
@@ -205,10 +208,11 @@ internal sealed class LeaderView(LeaderOptions options)
             if (!SwarmJson.ReadRun(register).TryGet(out var document, out _))
             {
                 ForeignVersion = register.Version;
+                Mismatch = _stored is null ? SwarmJson.FindMismatch(register) : null;
                 return;
             }
 
-            (_stored, Version, ForeignVersion) = (document, register.Version, 0);
+            (_stored, Version, ForeignVersion, Mismatch) = (document, register.Version, 0, null);
             JoinHistory(now);
         }
         else if (register.Name == RunHistory.RegisterName)

@@ -136,7 +136,7 @@ internal sealed class RunListing(LeaderOptions options, SwarmClock clock)
 
         var runs = stored.Values.Select(register => (Register: register, Demand: SwarmJson.Read<RunDemand>(register))).ToList();
         var own = Describe(_known!);
-        var line = new WaitingLine([own, .. runs.Select(run => run.Demand).OfType<RunDemand>()], drones, clock.Now);
+        var line = new WaitingLine([own, .. SwarmJson.ReadOwn<RunDemand>(stored.Values)], drones, clock.Now);
         _standing = new(
             isWaiting ? line.PlaceOf(own.Run) : null,
             Array.FindAll(drones, drone => drone.Mismatch is not null),

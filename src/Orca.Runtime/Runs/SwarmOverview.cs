@@ -48,10 +48,10 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
     public Task<Outcome<ListedWatcher[]>> GetWatchersAsync(TimeProvider clock, CancellationToken ct) =>
         new WatcherList(store, names, clock).ReadAsync(ct);
 
-    /// <summary>Returns the recent runs, the last changed first.</summary>
+    /// <summary>Returns the recent runs of this protocol, the last changed first.</summary>
     public async Task<Outcome<RunEntry[]>> GetRunsAsync(CancellationToken ct) =>
         (await store.ReadAsync(names.Runs, null, ct)).TryGet(out var runs, out var problems)
-            ? runs.Values.Select(run => SwarmJson.Read<RunEntry>(run)).OfType<RunEntry>().OrderByDescending(run => run.Changed).ToArray()
+            ? SwarmJson.ReadOwn<RunEntry>(runs.Values).OrderByDescending(run => run.Changed).ToArray()
             : problems;
 
     /// <summary>Returns the line, including those of the listed runs whose leaders are older than Orca 2.7.</summary>
@@ -64,7 +64,7 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
             return problems;
         }
 
-        var runs = stored.Values.Select(run => SwarmJson.Read<RunDemand>(run)).OfType<RunDemand>().ToList();
+        var runs = SwarmJson.ReadOwn<RunDemand>(stored.Values).ToList();
         var since = reply.Time - RunTimings.PlaceKept;
         var shown = runs.Where(run => run.Seen >= since).Select(run => run.Run).ToHashSet(StringComparer.Ordinal);
         foreach (var entry in listed.Where(entry => !entry.IsOver && !shown.Contains(entry.Run)))
@@ -120,6 +120,12 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
 
         if (Array.Find(runs, entry => entry.Run == run) is not { } found)
         {
+            if ((await store.ReadAsync(names.Runs, [run], ct)).TryGet(out var others, out _)
+                && others.TryGetValue(run, out var other) && SwarmJson.FindMismatch(other) is { } mismatch)
+            {
+                return mismatch with { Advice = "Use the tool of the Orca that leads the run." };
+            }
+
             return new Problem($"Swarm '{names.Swarm}' has no run '{run}'.") { Advice = runs.Length == 0 ? "It has had no run lately." : $"Its newest runs are: {string.Join(", ", runs.Take(5).Select(entry => entry.Run))}." };
         }
 

@@ -141,6 +141,9 @@ internal enum MemberState
 /// <param name="Run">The run that it works on, or null.</param>
 internal sealed record Presence(string Drone, string Life, long Since, string Host, string Version, string? Run = null)
 {
+    /// <summary>The version of the protocol, which <see cref="ListedDrone"/> reads.</summary>
+    public int V => RunDocument.ProtocolVersion;
+
     /// <inheritdoc cref="MemberRecord.WorksWithSpares"/>
     public bool WorksWithSpares => true;
 
@@ -169,12 +172,23 @@ internal sealed record ListedDrone(string Drone, string Host, string Version, st
     public string? Mismatch => V == RunDocument.ProtocolVersion
         ? null
         : $"{Drone} can't join: it runs Orca {Version} with protocol version {V}, and this is Orca {OrcaVersion.Number} with protocol version {RunDocument.ProtocolVersion}.";
+
+    /// <summary>Describes a drone of this process.</summary>
+    public static ListedDrone Own(string drone, string host, string? run) =>
+        new(drone, host, OrcaVersion.Number, run, RunDocument.ProtocolVersion);
 }
 
-/// <summary>The part of a <see cref="RunEntry"/> or a <see cref="RunDocument"/> that all versions of the protocol share.</summary>
-/// <param name="V">The version of the protocol. Entries of version 2 don't have it.</param>
+/// <summary>The part of a run's entry, its place in line, and its document that all versions of the protocol share.</summary>
+/// <param name="V">The version of the protocol. In version 2, only the document has it.</param>
 /// <param name="Phase">The name of the run's phase.</param>
-internal sealed record RunHeader(int V = 2, string? Phase = null);
+internal sealed record RunHeader(int? V = null, string? Phase = null)
+{
+    /// <summary>Why this Orca can't take part in the run, or null if it can. A value without a version and a phase is no run.</summary>
+    [JsonIgnore]
+    public Problem? Mismatch => (V ?? (Phase is null ? null : 2)) is { } protocol and not RunDocument.ProtocolVersion
+        ? SwarmJson.OtherVersion(protocol)
+        : null;
+}
 
 /// <summary>A run in the list of recent runs.</summary>
 /// <param name="Run">The run ID.</param>
@@ -186,6 +200,9 @@ internal sealed record RunHeader(int V = 2, string? Phase = null);
 /// <param name="Verdict">The verdict, once the run is over.</param>
 internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase Phase, DateTimeOffset Announced, DateTimeOffset Changed, string? Verdict = null)
 {
+    /// <summary>The version of the protocol, which <see cref="RunHeader"/> reads.</summary>
+    public int V => RunDocument.ProtocolVersion;
+
     /// <summary>The locations in which the run wants a spare drone, with null for none; or null if it wants no drone.</summary>
     public string?[]? Vacancies { get; init; }
 

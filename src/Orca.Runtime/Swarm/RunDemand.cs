@@ -16,6 +16,9 @@ internal sealed record RunDemand(
     /// <summary>What stands for the name of a run that the reader may not see.</summary>
     public const string HiddenName = "another team's run";
 
+    /// <summary>The version of the protocol, which <see cref="RunHeader"/> reads.</summary>
+    public int V => RunDocument.ProtocolVersion;
+
     /// <summary>The drones for each location of the plan, or null if any drone will do.</summary>
     public Dictionary<string, int>? Locations { get; init; }
 

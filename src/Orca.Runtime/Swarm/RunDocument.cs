@@ -9,7 +9,8 @@ namespace Orca.Swarm;
 /// <summary>The state of a run: the register <c>run</c>. Only the run's leader changes it, and its drones obey it.</summary>
 internal sealed record RunDocument
 {
-    public const int ProtocolVersion = 2;
+    /// <summary>A swarm has one protocol. A new optional field keeps this number, and any other change raises it.</summary>
+    public const int ProtocolVersion = 3;
 
     public int V { get; init; } = ProtocolVersion;
 

@@ -57,11 +57,18 @@ internal static class SwarmJson
         }
         catch (JsonException e)
         {
-            return Read<RunHeader>(register) is { V: not RunDocument.ProtocolVersion } other
-                ? OtherVersion(other.V)
-                : new Problem($"The run document isn't valid: {e.Message}") { Advice = "Check who else writes to this swarm's Redis." };
+            return FindMismatch(register)
+                ?? new Problem($"The run document isn't valid: {e.Message}") { Advice = "Check who else writes to this swarm's Redis." };
         }
     }
+
+    /// <summary>Returns a problem if a run's entry, place in line, or document is of another protocol; else null.</summary>
+    public static Problem? FindMismatch(in Register register) => Read<RunHeader>(register)?.Mismatch;
+
+    /// <summary>Reads the entries of runs or their places in line, and skips those of another protocol.</summary>
+    public static IEnumerable<T> ReadOwn<T>(IEnumerable<Register> registers)
+        where T : class =>
+        registers.Where(register => FindMismatch(register) is null).Select(register => Read<T>(register)).OfType<T>();
 
     public static Problem OtherVersion(int protocol) =>
         new($"The run uses protocol version {protocol}, and this is Orca {OrcaVersion.Number} with protocol version {RunDocument.ProtocolVersion}.") { Advice = VersionAdvice };

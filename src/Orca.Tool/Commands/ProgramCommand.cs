@@ -108,12 +108,25 @@ internal static class ProgramCommand
                 await Console.Error.WriteLineAsync($"{name} is unchanged, so Orca uses its last package.").ConfigureAwait(false);
             }
 
+            await WarnOfOtherMajorAsync(program, packed).ConfigureAwait(false);
             AddSwarm(environment, packed, isPushed, parsed.Get(RunOptions.Redis)!);
         }
 
         return await reaching.ConfigureAwait(false) is { } away
             ? output.Problem(away)
             : await RunProgramAsync(command, environment, inputs, output, ct).ConfigureAwait(false);
+    }
+
+    // The program leads, so it names the drones that can't join. It doesn't know what the user must change.
+    private static async Task WarnOfOtherMajorAsync(RunSource program, PackedProject packed)
+    {
+        if (PackageFile.Read(packed.Package).TryGet(out var file, out _) && file.Orca is { Major: var major }
+            && major != Version.Parse(OrcaVersion.Number).Major)
+        {
+            var change = ProjectInputs.IsFile(program.Name) ? $"begin it with '#:sdk Orca.Sdk@{OrcaVersion.Package}'" : "update Orca.Sdk";
+            var warning = $"{Path.GetFileName(program.Name)} uses Orca {major}, so only drones of Orca {major} can join its run.";
+            await Console.Error.WriteLineAsync($"{warning} For drones of Orca {OrcaVersion.Number}, {change}.").ConfigureAwait(false);
+        }
     }
 
     // 'dotnet run' also exits with 1 if its build fails. Building first would tell the two apart, but delay each run by seconds.

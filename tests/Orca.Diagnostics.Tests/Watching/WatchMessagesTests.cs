@@ -22,7 +22,7 @@ public sealed class WatchMessagesTests
         new Observation.Unheard($"{1:x32}"),
     ]);
 
-    // A leader and a watcher of different releases trust the number. Only a field that 2.4 can skip may change the hash alone.
+    // A leader and a watcher of different releases trust the number. Only a new optional field may change the hash alone.
     [Fact]
     public void Format_MessagesChange_ChangesToo()
     {
@@ -30,7 +30,7 @@ public sealed class WatchMessagesTests
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(shapes.ReplaceLineEndings(""))))[..8];
 
-        Assert.Equal((1, "8975bc5a"), (WatchMessages.Format, hash));
+        Assert.Equal((2, "8975bc5a"), (WatchMessages.Format, hash));
     }
 
     [Fact]

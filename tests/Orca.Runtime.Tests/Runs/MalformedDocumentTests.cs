@@ -16,7 +16,7 @@ public sealed class MalformedDocumentTests
     [Theory]
     [InlineData("128:0\\u002B2*64", "128:0,0")]
     [InlineData("\"roster\":[", "\"roster\":7,\"more\":[")]
-    [InlineData("{\"v\":2", "{\"v\":3")]
+    [InlineData("{\"v\":3", "{\"v\":4")]
     [InlineData("{", "")]
     public async Task WhileRunning_IsIgnored_AndTheRunContinues(string part, string malformed)
     {
