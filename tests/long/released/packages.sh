@@ -9,13 +9,6 @@ release_packages() {
   cached "release-${commit:0:8}-$2" "$(dotnet --version)" pack_release "$commit" "$2"
 }
 
-# install_tool_2_4 FOLDER
-install_tool_2_4() {
-  local packages
-  packages="$(release_packages ea16b6d0 Debug)" || return
-  quietly dotnet tool install Orca.Tool --version 2.4.0 --tool-path "$1" --source "$packages"
-}
-
 # pack_release COMMIT CONFIGURATION FOLDER
 pack_release() (
   clone="$(mktemp -d "${TMPDIR:-/tmp}/orca-release.XXXXXX")" || exit

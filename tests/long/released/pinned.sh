@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # The script 'run' sets the variables.
-# Today's tool runs a load.cs that pins a release with each option of its help. Programs mix that release's packages with today's.
+# Today's tool runs a load.cs that pins 2.8 with each option of its help. Programs mix that release's packages with today's.
 
 # start_recorder: writes all requests to received.txt, and accepts documents, metrics, and requests for tokens. Sets $recorder.
 start_recorder() {
@@ -21,36 +21,24 @@ start_recorder() {
     http.createServer(answer).listen($port, '127.0.0.1')"
 }
 
-# had OPTION [COMMAND]
-had() { grep -qxF -- "$1" "${2:-run}.options"; }
+# received OPTION TEXT: the recorder must have the text.
+received() { grep -aqF -- "$2" "$work/received.txt" || { echo "$1 didn't send '$2'." && false; }; }
 
-# received OPTION TEXT: if the release had that option, the recorder must have the text.
-received() { ! had "$1" || grep -aqF -- "$2" "$work/received.txt" || { echo "$1 didn't send '$2'." && false; }; }
-
-# pinned COMMAND OPTION[=VALUE]…: runs the program with those of the options that its release had.
+# pinned COMMAND OPTION[=VALUE]…: runs the program, and notes its options as tried.
 pinned() {
-  local option options=()
-  for option in "${@:2}" --out="$work/reports" --set="$limits"; do
-    had "${option%%=*}" "$1" || continue
-    echo "${option%%=*}" >>tried.txt
-    options+=("$option")
-  done
+  local options=("${@:2}" --out="$work/reports" --set="$limits")
+  printf '%s\n' "${options[@]%%=*}" >>tried.txt
   rm -rf "$work/reports" && : >"$work/received.txt"
   PATH="$PWD/browser:$PATH" orca "$1" options/load.cs "${options[@]}"
 }
 
 lists_options() {
-  local command commands=(run)
-  [ "$release" = 2.0 ] || commands+=(find)
-  [[ $release == 2.[0-4] ]] || commands+=(leaks)
-  for command in "${commands[@]}"; do
+  local command
+  for command in run find leaks; do
     orca "$command" options/load.cs --help | grep -oP '^ {1,4}(-\w, )?\K--[a-z-]+' >"$command.options" || return
   done
-
-  # The help of 2.0 lacks these.
-  printf '%s\n' --push --write-plan >>run.options
   echo --help >tried.txt
-  had --target
+  grep -qxF -- --target run.options
 }
 
 exports() {
@@ -65,28 +53,24 @@ exports_by_configuration() {
     pinned run --target="$target" --param=visits=4 --otlp="$recorder" && received --otlp /v1/metrics
 }
 
+# names_missing_package OPTION PACKAGE
 names_missing_package() {
-  mkdir empty && echo '<configuration><packageSources><clear /></packageSources></configuration>' >empty/nuget.config
-  Orca__NuGetConfigRoot=empty pinned run --target="$recorder" --elastic="$recorder" --cache=empty 2>&1 | tee missing.log
-  [ "${PIPESTATUS[0]}" -eq 2 ] && grep -qF "needs Orca.Elasticsearch $release.0" missing.log && [ ! -s "$work/received.txt" ]
+  mkdir -p empty && echo '<configuration><packageSources><clear /></packageSources></configuration>' >empty/nuget.config
+  Orca__NuGetConfigRoot=empty pinned run --target="$recorder" "$1=$recorder" --cache=empty 2>&1 | tee missing.log
+  [ "${PIPESTATUS[0]}" -eq 2 ] && grep -qF "needs $2 $release.0" missing.log && [ ! -s "$work/received.txt" ]
 }
 
 writes_plan() {
   pinned run --target="$target" --set=seed=7 --write-plan=plan.json && jq -e '.seed == 7' plan.json || return
-  had --environment || return 0
   echo '{ "seed": 9, "name": "first" }' >options/orca.first.json
   echo '{ "seed": 8 }' >options/orca.last.json
-  pinned run --target="$target" --environment=first --environment=last --write-plan=plan.json 2>&1 | tee plan.log &&
-    jq -e '.seed == 8' plan.json || return
-
-  # Since 2.7, a program applies all environments.
-  if [[ $release == 2.[0-6] ]]; then grep -F "only the last environment, 'last'" plan.log; else jq -e '.name == "first"' plan.json; fi
+  pinned run --target="$target" --environment=first --environment=last --write-plan=plan.json &&
+    jq -e '.seed == 8 and .name == "first"' plan.json
 }
 
 logs_in() {
   pinned run --target="$recorder" --once --verbose --unix-socket="$work/recorder.sock" \
     --auth=basic --account=accounts.csv --account-columns=user,password && received --auth 'Basic YWRhOmV4YW1wbGU=' || return
-  had --authority || return 0
   pinned run --target="$recorder" --auth=oauth2 --authority="$recorder" --client=load:example --scope=books &&
     received --scope scope=books &&
     Orca__Secrets__client=example pinned run --target="$recorder" --auth=oauth2 --token-url="$recorder/token" --client=load \
@@ -97,7 +81,7 @@ watches() {
   local port="${target##*:}"
   pinned run --target="$target" --users=2 --iterations=6 --for=3s --json --resolve="shop.example:${port%/}:127.0.0.1" --count-work \
     --diagnose --diagnose-process="$target_process" --diagnose-redis="$redis" --diagnose-otlp="127.0.0.1:$(free_ports 1)" >run.json &&
-    jq -e --arg release "$release" '.verdict == "passed" and ($release == "2.1" or (.diagnosis.watched | length) > 0)' run.json
+    jq -e '.verdict == "passed" and (.diagnosis.watched | length) > 0' run.json
 }
 
 # answers FILE COMMAND OPTION…: a series must write its result. Its verdict depends on the machine, and on the log that the target keeps.
@@ -105,15 +89,13 @@ answers() { { pinned "${@:2}" --set='http.expect=[404]' || [[ $? == [14] ]]; } &
 
 leads() {
   local swarm=(--target="$target" --redis="$redis" --quorum=2 --swarm=options --tenant=team --location=eu --elastic="$recorder") drones
-  start_drones "$today" options --tenant team --location eu --accept-from-leader && drones=$!
+  start_drones "$release.0" options --tenant team --location eu --accept-from-leader && drones=$!
   passes pinned run "${swarm[@]}" --no-push && received --elastic '"ended_at"' &&
     passes pinned run "${swarm[@]}" --push="$work/tests" && kill "$drones"
 }
 
-leads_2_0() { passes pinned run --target="$target" --redis="$redis" --quorum=2 --push="$work/tests"; }
-
 starts_service() {
-  git init -q service && git -C "$root" show "${commits[$release]}:samples/Tutorial/shop.cs" |
+  git init -q service && git -C "$root" show "$commit:samples/Tutorial/shop.cs" |
     sed -E '/Run(Async)?\(/c app.MapGet("/", () => "Hello"); app.Run();' >service/shop.cs
   git -C service add . && git -C service -c user.name=Test -c user.email=test@example.test commit -qm Shop &&
     answers comparison.json run --service=service/shop.cs --against=HEAD --rounds=1 --baseline-cache=baselines --service-ready=/ \
@@ -145,47 +127,33 @@ mixes() {
 
 check_mixed_packages() {
   local name others=() old="$release.0"
-  for name in Diagnostics OpenTelemetry Pages SignalR; do
-    [ ! -e "$packages/Orca.$name.$old.nupkg" ] || others+=("package Orca.$name@$old")
-  done
-  if [[ $release == 2.[0-5] ]]; then
-    others+=("package Orca.Elasticsearch@$old")
-  else
-    check "today's SDK rejects its Orca.Elasticsearch" mixes ORCA103 "sdk Orca.Sdk@$today" "package Orca.Elasticsearch@$old"
-  fi
+  for name in Diagnostics OpenTelemetry Pages SignalR; do others+=("package Orca.$name@$old"); done
+  check "today's SDK rejects its Orca.Elasticsearch" mixes ORCA103 "sdk Orca.Sdk@$today" "package Orca.Elasticsearch@$old"
   check "today's SDK works with its optional packages" mixes none "sdk Orca.Sdk@$today" "${others[@]}"
   check "its SDK rejects today's Orca.Elasticsearch" mixes NU1605 "sdk Orca.Sdk@$old" "package Orca.Elasticsearch@$today"
   check "today's runtime rejects its Orca.Hosting" mixes ORCA103 "package Orca.Runtime@$today" "package Orca.Hosting@$old"
-  [ "$release" != 2.0 ] || return 0
-  check "its Orca.Hosting works with today's contract" mixes none "package Orca.Abstractions@$today" "package Orca.Hosting@$old"
-  check "today's Orca.Hosting rejects its dashboard" mixes ORCA103 "package Orca.Hosting@$today" "package Orca.Dashboard@$old"
-  [[ $release == 2.[1-3] ]] ||
-    check "today's pages reject its Orca.Blazor" mixes ORCA103 "sdk Orca.Sdk@$today" "package Orca.Pages@$today" "package Orca.Blazor@$old"
 }
 
 check_pinned() {
   mkdir -p options/data browser
   cp "$root/tests/Released/$release/load.cs" options
-  find "$packages" \( -name 'Orca.Elasticsearch.*' -o -name 'Orca.Diagnostics.*' \) -exec cp -t "$work/tests" {} +
+  cp "$packages"/Orca.{Diagnostics,Elasticsearch,OpenTelemetry}.*.nupkg "$work/tests"
   printf '#!/bin/sh\necho "$*" >>"%s"\n' "$PWD/browser/opened" >browser/xdg-open && chmod +x browser/xdg-open
-  { [[ $release != 2.[0-3] ]] || echo user,password; echo ada,example; } >options/data/accounts.csv
+  echo ada,example >options/data/accounts.csv
   check "pinned: --help" lists_options
   check "pinned: --elastic, --otlp, and --live" exports
   check "pinned: a store in the configuration, and --otlp alone" exports_by_configuration
   check "pinned: --once and --auth" logs_in
-  if [ "$release" = 2.0 ]; then
-    check "pinned: --redis" leads_2_0
-  else
-    check "pinned: a feed without its Orca.Elasticsearch is named" names_missing_package
-    check "pinned: --redis" leads
-    check "pinned: --json and --diagnose" watches
-    check "pinned: --against" answers comparison.json run --target="$target" --against="$recorder" --rounds=1 --within=50%
-    check "pinned: find" answers capacity.json find --target="$target" --until='p99 < 1m' --from=5 --max=10 --for=1s \
-      --scenario=visit --elastic="$recorder"
-  fi
-  [ ! -e leaks.options ] || check "pinned: leaks" answers leaks.json leaks --target="$target" --iterations=100 --users=2
-  ! had --service || check "pinned: --service" starts_service
-  ! had --seed || check "pinned: --seed and --accept" seeds_service
+  check "pinned: a feed without its Orca.Elasticsearch is named" names_missing_package --elastic Orca.Elasticsearch
+  check "pinned: a feed without its Orca.OpenTelemetry is named" names_missing_package --otlp Orca.OpenTelemetry
+  check "pinned: --redis" leads
+  check "pinned: --json and --diagnose" watches
+  check "pinned: --against" answers comparison.json run --target="$target" --against="$recorder" --rounds=1 --within=50%
+  check "pinned: find" answers capacity.json find --target="$target" --until='p99 < 1m' --from=5 --max=10 --for=1s \
+    --scenario=visit --elastic="$recorder"
+  check "pinned: leaks" answers leaks.json leaks --target="$target" --iterations=100 --users=2
+  check "pinned: --service" starts_service
+  check "pinned: --seed and --accept" seeds_service
   check "pinned: --write-plan and --environment" writes_plan
   check "pinned: no option is left" tried_all
   check_mixed_packages

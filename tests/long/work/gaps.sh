@@ -69,14 +69,6 @@ check_unwatched() {
   undecided 'No watched process saw 10 of 30'
 }
 
-check_released() {
-  install_tool_2_4 "$work/released"
-  watcher="$work/released/orca" open_replicas 3
-  visit orders
-  count released 4 30 "${options[@]}" "${generous[@]}"
-  undecided 'its watcher needs Orca 2\.5'
-}
-
 # Whoever takes the run over has missed requests, and a leader of 2.4 can't read its plan.
 check_leader() {
   local redis first swarm option

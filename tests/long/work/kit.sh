@@ -63,7 +63,7 @@ open_replicas() {
   for number in 1 2 3; do
     open postgres
     upstreams+="server ${address#http://};"
-    [ "$number" -gt "$1" ] || launch "$work/watcher-$number.log" waits "${watcher:-$orca}" watch --redis "${options[1]}" \
+    [ "$number" -gt "$1" ] || launch "$work/watcher-$number.log" waits "$orca" watch --redis "${options[1]}" \
       --process "$server" --name "replica-$number"
   done
   cat >"$work/balancer.conf" <<CONF
