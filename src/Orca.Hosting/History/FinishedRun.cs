@@ -16,9 +16,9 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
     public string Test { get; init; } = Summary.Name;
 
     /// <summary>Gets what the runs of a test share if a line may join them: load, target, and requests. Null if unknown.</summary>
-    public string? Load { get; init; } = Summary.Fingerprint is null
-        ? null
-        : $"{Summary.Fingerprint}{(Summary.TakesTurns ? "-turns" : "")} {Summary.Target}".TrimEnd();
+    public string? Load { get; init; } = Summary.Fingerprint is null ? null : $"{Summary.Fingerprint} {Summary.Target}".TrimEnd();
+
+    public bool IsBefore3 => Results.RunSetup.IsBefore3(Summary.Setup);
 
     /// <summary>Gets why no line joins the run with others, or null.</summary>
     public string? Flaw => Summary.Flaw ?? (Load is null ? "load and target unknown" : null);

@@ -25,11 +25,17 @@ internal sealed class HistoryChange(List<MetricChange> metrics, List<FinishedRun
     public bool IsRecent => Age <= RecentRuns
         || metrics.Where(one => one == Lead || one.Metric != MetricChange.FailedRuns).Min(one => one.Proof) >= runs.Count - 2;
 
-    public bool FailsCheck => Lead is { IsWorse: true, IsWarning: false } && IsRecent;
+    /// <summary>Gets whether it began with the first run of Orca 3.0, or one beside that. Noise can misplace a change.</summary>
+    public bool IsOfUpgrade => runs[Math.Max(0, Lead.LastBefore - 1)].IsBefore3 && !runs[Math.Min(Lead.First + 1, runs.Count - 1)].IsBefore3;
+
+    public bool IsRecentlyWorse => Lead is { IsWorse: true, IsWarning: false } && IsRecent;
+
+    public bool FailsCheck => IsRecentlyWorse && !IsOfUpgrade;
 
     /// <summary>Gets a text such as <c>checkout/pay became slower</c>.</summary>
     public string Headline => (Lead.Metric, Lead.IsWorse) switch
     {
+        _ when IsOfUpgrade => $"{Lead.Title} changed with the upgrade to Orca 3.0",
         (MetricChange.Failures, var isWorse) => $"{Lead.Title} began to fail {(isWorse ? "more" : "less")} often",
         (MetricChange.Lost, var isWorse) => $"{Lead.Title} began to lose {(isWorse ? "more" : "fewer")} messages",
         (MetricChange.Unfinished, var isWorse) => $"{Lead.Title} began to leave {(isWorse ? "more" : "less")} work unfinished",

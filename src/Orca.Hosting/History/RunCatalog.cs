@@ -109,6 +109,26 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
         string? PackageOf(RunSummary run) => run.Package ?? packages.GetValueOrDefault(run.Name);
     }
 
+    // Two defaults changed in 3.0, and so did the fingerprint of a plan that leaves them out.
+    private static List<FinishedRun> JoinAcrossUpgrade(List<FinishedRun> latestFirst)
+    {
+        var variants = latestFirst.Where(run => run.Summary.Settings is not null).DistinctBy(run => (run.Test, run.Load, run.IsBefore3))
+            .ToLookup(run => run.IsBefore3);
+        var loads = variants[true].ToDictionary(old => (old.Test, old.Load), old => variants[false]
+            .Where(later => later.Test == old.Test && later.Summary.Target == old.Summary.Target && AreAlike(old.Summary, later.Summary))
+            .OrderByDescending(later => later.Load == old.Load).FirstOrDefault()?.Load);
+        return latestFirst.ConvertAll(run =>
+            run.IsBefore3 && loads.GetValueOrDefault((run.Test, run.Load)) is { } load ? run with { Load = load } : run);
+
+        static bool AreAlike(RunSummary old, RunSummary later)
+        {
+            var kept = later.Settings!.Where(setting => old.Settings.Contains(setting)
+                || !(setting.EndsWith(".tlsResumption=False", StringComparison.Ordinal)
+                    || setting.EndsWith(".libraries=True", StringComparison.Ordinal))).ToList();
+            return kept.SequenceEqual(later.Settings!.Length < RunSummary.MostSettings ? old.Settings! : old.Settings!.Take(kept.Count));
+        }
+    }
+
     // Versions before 2.7 didn't identify the requests. The earliest known ones continue such a history, and others begin a new one.
     private static List<FinishedRun> SeparateRequests(List<FinishedRun> latestFirst)
     {
@@ -132,7 +152,7 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
             .Where(run => !deleted[run.Summary.Id].Any(one => one.Is(run.Summary.Id, run.Summary.Time)))
             .Where(run => isShown?.Invoke(run.Summary) != false)
             .OrderByDescending(run => run.Summary.Time).ThenByDescending(run => run.Summary.Id, StringComparer.Ordinal);
-        return new(SeparateRequests(SeparateOwners([.. all])), stored.Problem);
+        return new(SeparateRequests(JoinAcrossUpgrade(SeparateOwners([.. all]))), stored.Problem);
 
         // A run ID can be used again.
         static (string Id, long Start) Identify(RunSummary run) => (run.Id, run.Time.ToUnixTimeSeconds());

@@ -32,8 +32,8 @@ internal static class PlanFingerprint
 
     public static string Hash(IEnumerable<string> lines) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))), 0, 8);
 
-    /// <summary>Describes the first setting in which two plans differ, or returns null.</summary>
-    public static string? FindDifference(JsonElement one, JsonElement other)
+    /// <summary>Describes the first setting in which two plans differ, other than some HTTP keys. Returns null without one.</summary>
+    public static string? FindDifference(JsonElement one, JsonElement other, IEnumerable<string>? ignoredKeys = null)
     {
         var (first, second) = (ListSettings(one), ListSettings(other));
         foreach (var scenario in ListScenarios(one).Intersect(ListScenarios(other)))
@@ -42,6 +42,12 @@ internal static class PlanFingerprint
             {
                 first.TryAdd($"scenarios.{scenario}.{key}", value);
                 second.TryAdd($"scenarios.{scenario}.{key}", value);
+            }
+
+            foreach (var key in ignoredKeys ?? [])
+            {
+                first.Remove($"scenarios.{scenario}.{key}");
+                second.Remove($"scenarios.{scenario}.{key}");
             }
         }
 

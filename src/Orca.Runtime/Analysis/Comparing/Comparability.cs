@@ -1,4 +1,3 @@
-using Orca.Analysis.Trends;
 using Orca.Results;
 using Orca.Results.Text;
 
@@ -19,7 +18,17 @@ internal static class Comparability
     // A client with its own address sends the requests of both sides to one server.
     private static string? FindUnusedTarget(RunReport[] runs) => runs.DistinctBy(run => run.Target).Skip(1).Any()
         ? runs.SelectMany(run => run.Remarks).FirstOrDefault(remark => remark.Code == "target-unused")?.Text
+            ?? runs.SelectMany(run => runs.Select(other => FindCrossing(run, other.Target))).FirstOrDefault(text => text is not null)
         : null;
+
+    /// <summary>Finds a request of a run to the target of the other side. The name of its endpoint has that host.</summary>
+    private static string? FindCrossing(RunReport run, Uri? other) => (
+        from endpoint in run.Scenarios.SelectMany(scenario => scenario.Measured.Endpoints.Concat(scenario.Measured.OtherClients ?? []))
+        where other is not null && run.Target is not null && endpoint.Name.Split(' ') is [_, [not '/', ..] address]
+            && Uri.TryCreate($"{other.Scheme}://{address}", UriKind.Absolute, out var sentTo) && Hosts.AreSame(sentTo, other)
+            && address.Contains('/', StringComparison.Ordinal)
+        select $"Run {run.RunId} of {run.Target!.Authority} sent {endpoint.Name} to the other side's target. "
+            + "Give that client the address user.Context.Target.").FirstOrDefault();
 
     /// <summary>Finds why a run says nothing about its target.</summary>
     public static string? FindFlaw(RunReport run) =>
@@ -32,11 +41,13 @@ internal static class Comparability
 
     /// <summary>Finds what differs between two runs, other than their target.</summary>
     public static string? FindDifference(RunReport one, RunReport other) =>
-        PlanFingerprint.FindDifference(one.Plan, other.Plan) is { } setting ? $"Runs {one.RunId} and {other.RunId} have different plans: {setting}."
-        : RunSummary.Of(one).TakesTurns != RunSummary.Of(other).TakesTurns
-            ? $"Only one of runs {one.RunId} and {other.RunId} is of Orca 3.0 or later, where users take turns under a rate."
+        FindOtherPlan(one, other) is { } setting ? $"Runs {one.RunId} and {other.RunId} have different plans: {setting}."
+        : ChangedRules.Between(one, other)?.FindObstacle() is { } change ? change
         : DescribeDrones(one) != DescribeDrones(other) ? $"Run {one.RunId} had {DescribeDrones(one)}, but run {other.RunId} had {DescribeDrones(other)}."
         : null;
+
+    private static string? FindOtherPlan(RunReport one, RunReport other) =>
+        PlanFingerprint.FindDifference(one.Plan, other.Plan, ChangedRules.Between(one, other)?.IdleKeys);
 
     /// <summary>Two targets that are both down must not pass as the same.</summary>
     public static string? FindBrokenBaseline(IReadOnlyList<RunReport> baseline) =>

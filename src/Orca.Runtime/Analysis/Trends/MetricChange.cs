@@ -45,7 +45,11 @@ internal sealed record MetricChange(FinalFigures Subject, string Metric, int Las
 
     public bool IsWorse => After > Before;
 
-    public bool IsWarning => IsWorse && Metric == Accepted;
+    public bool IsWarning => IsWorse && (Metric == Accepted || IsOfOtherHost);
+
+    /// <summary>Gets whether the subject is the requests of other clients to another host than the target, which fail no run.</summary>
+    public bool IsOfOtherHost => Subject.Kind == SubjectKind.Endpoint && Subject.Name.Split(' ') is [_, [not '/', ..], ..]
+        && Subject.Name.EndsWith(Results.EndpointStatistics.NameOtherClients(""), StringComparison.Ordinal);
 
     /// <summary>Gets the subject's name with its scenario, such as <c>checkout/pay</c>.</summary>
     public string Title =>

@@ -10,7 +10,9 @@ namespace Orca.Analysis.Trends;
 /// <summary>What a history lists of a finished run, from its report or from a store.</summary>
 internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, Verdict Verdict)
 {
-    private const int MostSettings = 60, LongestSetting = 120;
+    public const int MostSettings = 60;
+
+    private const int LongestSetting = 120;
 
     public string Sentence { get; init; } = "";
 
@@ -54,11 +56,6 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
 
     /// <summary>Gets the highest p99 of the queues' deliveries, or null.</summary>
     public double? DeliveryP99 { get; init; }
-
-    /// <summary>Gets whether users could take turns under a rate. Before 3.0, a few did all the work with the same plan.</summary>
-    [JsonIgnore]
-    public bool TakesTurns => Setup is { OrcaVersion: not (['2', '.', ..] or "") }
-        && Settings?.Any(setting => setting.Contains("].rate=", StringComparison.Ordinal)) == true;
 
     /// <summary>Summarizes a report, of which it needs only the part up to the totals.</summary>
     public static RunSummary Of(RunReport report)
