@@ -66,6 +66,13 @@ public abstract class PageMeter
     {
     }
 
+    /// <summary>Does nothing. The <c>Orca.Pages</c> in a test package of 2.8 calls it.</summary>
+    /// <param name="kind">Unused.</param>
+    /// <param name="describe">Unused.</param>
+    public virtual void SkippedLibrary(string kind, Func<string?> describe)
+    {
+    }
+
     /// <summary>Warns that the test has tried to submit a form in a way that a browser doesn't allow.</summary>
     /// <param name="kind">A fixed text for the cause. The report has one sentence for each.</param>
     /// <param name="sentence">That sentence.</param>

@@ -58,7 +58,7 @@ internal static class RunEvents
             }
             else if (member.State == MemberState.Declined)
             {
-                var refusal = ProtocolLevel.ExplainRefusal(member.Record.Level, run.Plan) ?? member.Record.Reason;
+                var refusal = member.Record.Reason;
                 yield return Create(RunEventKind.DroneDeclined, "drone-declined", $"{drone} declined: {refusal}", drone, refusal);
             }
             else if (member is { State: MemberState.Finished, Record.Reason: { } reason })

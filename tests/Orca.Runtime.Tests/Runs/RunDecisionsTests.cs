@@ -15,30 +15,6 @@ public sealed class RunDecisionsTests
     [Fact]
     public void Announcing_QuorumHasNotJoined_Waits() => Assert.Null(Decide(Announced("a")));
 
-    [Theory]
-    [InlineData(0, "a declined: The plan renews tokens, which needs Orca 2.5 or later. Update the drone.")]
-    [InlineData(ProtocolLevel.Current, "a declined: its own reason")]
-    public void Announcing_DroneDeclinesAPlanWithTokens_IsToldToUpdateIfItIsOld(int level, string text)
-    {
-        var run = Announced("a");
-        var member = Member("a") with { Record = Record("a", MemberState.Declined) with { Level = level, Reason = "its own reason" } };
-        var plan = run.Plan with { Scenarios = [run.Plan.Scenarios[0] with { Http = new() { Auth = new(Orca.Plans.AuthScheme.OAuth2) } }] };
-
-        Assert.Contains(text, RunEvents.GetAll(run with { Plan = plan, Members = Members(member) }).Select(happened => happened.Text));
-    }
-
-    [Fact]
-    public void Announcing_OldDroneDeclinesAPlanThatCountsWork_IsToldToUpdate()
-    {
-        var run = Announced("a");
-        var member = Member("a") with { Record = Record("a", MemberState.Declined) with { Level = 0, Reason = "its own reason" } };
-        var plan = run.Plan with { Traces = new() { PerEndpoint = true } };
-
-        var events = RunEvents.GetAll(run with { Plan = plan, Members = Members(member) });
-
-        Assert.Contains(events, happened => happened.Text.Contains("--count-work does, which needs Orca 2.5", StringComparison.Ordinal));
-    }
-
     [Fact]
     public void Announcing_QuorumHasNotJoinedInTime_AbortsTheRun()
     {
