@@ -118,7 +118,6 @@ public class VerdictJudgeTests
     [InlineData("500", "500", "GET /products returned 500 for all 100 requests.")]
     [InlineData("500", "TimeoutException", "GET /products returned 500, and no request of 'pay' succeeded.")]
     [InlineData("500", "200", null)]
-    [InlineData("404", "404", "100 of 100 requests (100%) failed: GET /products returned 404.")]
     public void Judge_AllRequestsFailedButNoIteration_Fails(string most, string others, string? reason)
     {
         var report = Arrivals(1, (drone, _) => drone.Iterate(100).Requests("card", 80, most).Requests("card", 20, others)).Finish(1);

@@ -81,13 +81,13 @@ public sealed class RequestRunTests : IDisposable
     }
 
     [Theory]
-    [InlineData("errors < 0.1%", true)]
-    [InlineData("http.errors < 5%", false)]
-    public async Task New_Threshold_ReplacesTheDefaultOnlyForHttpErrors(string threshold, bool keepsDefault)
+    [InlineData("errors < 0.1%")]
+    [InlineData("http.errors < 5%")]
+    public async Task New_Threshold_IsTheOnlyOneOfTheTest(string threshold)
     {
         await OrcaHere.RunAsync(_folder.Path, "new", "--threshold", threshold);
 
-        Assert.Equal(keepsDefault, File.ReadAllText(_folder.At("load.cs")).Contains("http.errors < 1%"));
+        Assert.Contains(threshold, Assert.Single(File.ReadAllLines(_folder.At("load.cs")), line => line.Contains(".Threshold(")));
     }
 
     [Theory]

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Orca.Execution.Requests;
+using Orca.Execution.Http;
 using Orca.TestKit;
 
 namespace Orca.Tests.Tool;
 
-/// <summary>What fails nothing, but begins the result of a run or a comparison.</summary>
+/// <summary>GraphQL errors, and the warnings that begin the result of a run or a comparison.</summary>
 public sealed class RunWarningTests : IDisposable
 {
     private const string Errors = """{"errors":[{"message":"database is down"}],"data":null}""";
@@ -33,15 +33,17 @@ public sealed class RunWarningTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a.http", ExitCode.Passed, "^3 responses had GraphQL errors, as in 'Orders': database is down.$")]
-    [InlineData("URL/graphql --body {}", ExitCode.Passed, "^3 responses had GraphQL errors")]
-    [InlineData("URL/graphql/admin?query=a", ExitCode.Passed, "^3 responses had GraphQL errors")]
-    [InlineData("""URL/other --body {"query":"{orders{id}}"}""", ExitCode.Passed, "^3 responses had GraphQL errors")]
-    [InlineData("""URL/other --body {"query":"mutation"}""", ExitCode.Passed, "^The threshold")]
-    [InlineData("URL/other --body {}", ExitCode.Passed, "^The threshold")]
-    [InlineData("a.http --fail-on-graphql-errors", ExitCode.Failed, "GraphQL: database is down")]
+    [InlineData("a.http", ExitCode.Failed, @"^POST /api returned a GraphQL error \(database is down\): all 3 iterations failed.$")]
+    [InlineData("URL/graphql --body {}", ExitCode.Failed, "returned a GraphQL error")]
+    [InlineData("URL/graphql/admin?query=a", ExitCode.Failed, "returned a GraphQL error")]
+    [InlineData("""URL/other --body {"query":"{orders{id}}"}""", ExitCode.Failed, "returned a GraphQL error")]
+    [InlineData("""URL/other --body {"query":"mutation"}""", ExitCode.Passed, "^All 3 iterations passed")]
+    [InlineData("URL/other --body {}", ExitCode.Passed, "^All 3 iterations passed")]
+    [InlineData("a.http --fail-on-graphql-errors", ExitCode.Failed, "database is down")]
+    [InlineData("a.http --fail-on-graphql-errors false", ExitCode.Passed, "^All 3 iterations passed")]
+    [InlineData("a.http --set http.expect=graphql", ExitCode.Passed, "^All 3 iterations passed")]
     [Trait("Duration", "Slow")]
-    public async Task Run_GraphQlErrors_WarnOrFail(string source, int exitCode, string expected)
+    public async Task Run_GraphQlErrors_FailUnlessExpected(string source, int exitCode, string expected)
     {
         await using var server = await ScriptedServer.StartAsync(context => context.Response.WriteAsync(Errors));
         _folder.Write("a.http", $"### Orders\nGRAPHQL {server.Urls.Single()}/api\n\n{{ orders }}");
@@ -52,9 +54,8 @@ public sealed class RunWarningTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--body {}", ExitCode.Passed, "text/html instead of a GraphQL result")]
-    [InlineData("--body {} --fail-on-graphql-errors", ExitCode.Failed, "text/html instead of a GraphQL result")]
-    [InlineData("--fail-on-graphql-errors", ExitCode.Passed, "^The threshold")]
+    [InlineData("--body {}", ExitCode.Failed, "text/html instead of a GraphQL result")]
+    [InlineData("--fail-on-graphql-errors", ExitCode.Passed, "^All 3 iterations passed")]
     [Trait("Duration", "Slow")]
     public async Task Run_GraphQlGetsAPage_IsAnErrorIfItSentAQuery(string options, int exitCode, string expected)
     {
@@ -73,17 +74,16 @@ public sealed class RunWarningTests : IDisposable
     {
         await using var server = await ScriptedServer.StartAsync(TypedResults.Content(body, "application/json").ExecuteAsync);
 
-        var sentence = await RunAsync(ExitCode.Failed, $"run {server.Urls.Single()}/graphql -n 3 --body {{}} --fail-on-graphql-errors");
+        var sentence = await RunAsync(ExitCode.Failed, $"run {server.Urls.Single()}/graphql -n 3 --body {{}}");
 
         Assert.Matches(expected, sentence.GetProperty("text").GetString());
     }
 
     [Theory]
-    [InlineData("--users 1", ExitCode.Passed)]
-    [InlineData("--users 1 --fail-on-graphql-errors", ExitCode.Failed)]
-    [InlineData("--users 1 --fail-on-graphql-errors --set warmUp=1s", ExitCode.Failed)]
+    [InlineData("--users 1")]
+    [InlineData("--users 1 --set warmUp=1s")]
     [Trait("Duration", "Slow")]
-    public async Task Run_OpenSubscriptionWithErrors_WarnsOrFails(string options, int exitCode)
+    public async Task Run_OpenSubscriptionWithErrors_Fails(string options)
     {
         await using var server = await ScriptedServer.StartAsync(async context =>
         {
@@ -95,14 +95,14 @@ public sealed class RunWarningTests : IDisposable
             }
         });
 
-        var sentence = await RunAsync(exitCode, $"run {server.Urls.Single()}/graphql --body {{}} --for 3s {options}");
+        var sentence = await RunAsync(ExitCode.Failed, $"run {server.Urls.Single()}/graphql --body {{}} --for 3s {options}");
 
         Assert.Contains("database is down", sentence.GetProperty("text").GetString());
     }
 
     [Fact]
     [Trait("Duration", "Slow")]
-    public async Task Once_GraphQlErrorThatRepeatsTheToken_WarnsWithoutIt()
+    public async Task Once_GraphQlErrorThatRepeatsTheToken_FailsWithoutIt()
     {
         await using var server = await ScriptedServer.StartAsync(context =>
             context.Response.WriteAsync(Errors.Replace("database", $"{context.Request.Headers.Authorization}"[7..])));
@@ -110,15 +110,14 @@ public sealed class RunWarningTests : IDisposable
 
         var ended = await OrcaHere.RunAsync(_folder.Path, "run", "a.http", "--once");
 
-        Assert.Equal(ExitCode.Passed, ended.ExitCode);
-        Assert.Contains("1 response had GraphQL errors, as in 'POST /': *** is down.", ended.Output);
+        Assert.Equal(ExitCode.Failed, ended.ExitCode);
+        Assert.Contains("returned a GraphQL error (*** is down)", ended.Output);
     }
 
     [Theory]
     [InlineData(429, "{}", "--set http.expect=429", ExitCode.Passed, "[.] The statuses of GET /graphql changed: 429 went from 0% to 100%")]
-    [InlineData(200, Errors, "--users 1", ExitCode.Passed, "[.] In a run of the new build, 20 responses had GraphQL errors")]
-    [InlineData(200, Errors, "--fail-on-graphql-errors", ExitCode.Failed, "fails more often")]
-    [InlineData(200, "{}", "--users 1", ExitCode.Passed, "^(?!The statuses|In a run)")]
+    [InlineData(200, Errors, "--users 1", ExitCode.Failed, "fails more often")]
+    [InlineData(200, "{}", "--users 1", ExitCode.Passed, "^(?!The statuses)")]
     [Trait("Duration", "Slow")]
     public async Task Compare_NewBuildGivesUp_SaysThatFirst(int status, string body, string options, int exitCode, string expected)
     {

@@ -5,6 +5,8 @@ namespace Orca.Execution.Http;
 /// <summary>What becomes of a request that outlives its iteration.</summary>
 internal sealed partial class RequestMeter
 {
+    private static readonly TimeSpan CancellationTakes = TimeSpan.FromSeconds(0.5);
+
     /// <summary>Gets the request while it is under way, unless it carries a stream of the test. Thread-safe.</summary>
     public HttpRequestMessage? Pending => _isCarrier || IsOfOtherHost || (IsRecorded && Body is not null) ? null : _request;
 
@@ -32,7 +34,11 @@ internal sealed partial class RequestMeter
         && _began <= user.Streams.ReleasedAt;
 
     // The user's token may be a new one by now.
-    private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt && IsBeforeTimeout;
+    private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt && (IsWatched ? IsAtStopOrCut : IsBeforeTimeout);
+
+    // The timeout of another client is unknown. But a test cancels what it has left behind when it stops the user.
+    private bool IsAtStopOrCut =>
+        user.Cut.IsCancellationRequested || http.LeftAt is not { } left || _clock.Duration(_clock.Now - left) < CancellationTakes;
 
     // A timer can fire a little early.
     private bool IsBeforeTimeout =>

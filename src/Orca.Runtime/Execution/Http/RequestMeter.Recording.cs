@@ -164,12 +164,6 @@ internal sealed partial class RequestMeter
 
     private void Count(in RequestMeasurement measured)
     {
-        if (IsOfOtherHost)
-        {
-            user.Load.Recorder.OtherClients.Record(_owner.Part, measured);
-            return;
-        }
-
         user.Load.CountRequest(_owner.Part, _began, _outer, measured);
         if (measured.Failure is { } failure)
         {
@@ -185,17 +179,28 @@ internal sealed partial class RequestMeter
 
     private void Record(in RequestMeasurement measured, string? outcome)
     {
-        var recorder = user.Load.Recorder;
-        var hasFailed = measured.Failure is not null;
-        var isOfStart = user.Load.StartWatch.Watches(user) && !_isCarrier && !IsOfOtherHost && _request is not UserRequest { IsAsset: true };
-        using var secrets = hasFailed || isOfStart || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed) : default;
-        Count(measured);
-        if (IsOfOtherHost)
+        if (!IsOfOtherHost)
         {
-            recorder.Transcribe(measured, $"{Name} → {outcome ?? $"{measured.Status}"} (other host)", measured.Failure?.Detail());
+            RecordEndpoint(measured, outcome);
             return;
         }
 
+        var recorder = user.Load.Recorder;
+        using var secrets = measured.Failure is not null || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed: true) : default;
+        recorder.OtherClients.Record(_owner.Part, measured);
+        if (recorder.HasTranscript)
+        {
+            recorder.Transcribe(measured, $"{Name} → {outcome ?? $"{measured.Status}"} (other host)", measured.Failure?.Detail());
+        }
+    }
+
+    private void RecordEndpoint(in RequestMeasurement measured, string? outcome)
+    {
+        var recorder = user.Load.Recorder;
+        var hasFailed = measured.Failure is not null;
+        var isOfStart = user.Load.StartWatch.Watches(user) && !_isCarrier && _request is not UserRequest { IsAsset: true };
+        using var secrets = hasFailed || isOfStart || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed) : default;
+        Count(measured);
         if (isOfStart)
         {
             ShowToStartWatch(measured);

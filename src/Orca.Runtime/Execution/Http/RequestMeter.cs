@@ -111,40 +111,24 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     {
         (_request, _endpoint, _ct, _step) = (request, endpoint, ct, step?.Number ?? user.Load.HttpStep);
         var part = user.Part == MeasuredPart.Measured ? user.Part : user.PartAt(_clock.Now);
-        var isBackground = user.IsInBackground(IsWatched);
-        IsOfOtherHost = IsWatched && !user.Load.Http.IsTarget(request.RequestUri!);
-        _owner = http.Outcomes.RequestBegins(step, part, isBackground);
-        step?.HasRequests |= !IsOfOtherHost;
-        _known = IsOfOtherHost ? null : user.Load.Http.Addresses.Find(request);
+        _owner = http.Outcomes.RequestBegins(step, part, user.IsInBackground(IsWatched));
+        _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
         if (IsWatched)
         {
-            user.Load.SharesClients = true;
-            user.Load.Http.NoteHost(request.RequestUri!);
-            _endpoint = IsOfOtherHost || isBackground ? null : http.TakeNextEndpoint();
+            OpenWatched(request);
         }
         else
         {
-            request.RequestUri = _known?.Address ?? request.RequestUri;
+            OpenOwn(request);
         }
 
-        _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
-        if (request is UserRequest own)
-        {
-            _expected |= own is { MayBeRejected: true, IsAsset: false } ? Rejections : default;
-            _endpoint = own.IsAsset ? EndpointTable.Assets : endpoint;
-        }
-
-        _isCarrier = !IsWatched && http.IsCarrier(request);
         _number = -1;
+        step?.HasRequests |= !IsOfOtherHost;
         http.PagesSoFar?.NoteLoginAttempt(request);
         _outer = step?.Outer ?? [];
         _pollLimit = step?.PollLimit ?? default;
         (_isMuted, _iterationPart) = (user.IsInterrupted && user.IsMuted, user.Part);
-        if (_isCarrier)
-        {
-            _expected |= StatusSet.Of([(int)HttpStatusCode.NotFound]);
-        }
-        else if (IsAwaited)
+        if (IsAwaited)
         {
             _turn = user.Activity.BeginRequest(_owner.Step);
             _thoughtBefore = user.Activity.EndedThinkTime;
@@ -328,6 +312,35 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     public TimeSpan? MaxSilence(CancellationToken ct) => IsClients(ct) || IsOpenEnded || TimeLimit == Timeout.InfiniteTimeSpan ? null : TimeLimit;
 
     public void Close() => (_request, _response, _counted, Body, Messages, Trace, _ct) = (null, null, null, null, null, null, default);
+
+    private void OpenOwn(HttpRequestMessage request)
+    {
+        _known = user.Load.Http.Addresses.Find(request);
+        request.RequestUri = _known?.Address ?? request.RequestUri;
+        if (request is UserRequest own)
+        {
+            _expected |= own is { MayBeRejected: true, IsAsset: false } ? Rejections : default;
+            _endpoint = own.IsAsset ? EndpointTable.Assets : _endpoint;
+        }
+
+        _isCarrier = http.IsCarrier(request);
+        if (_isCarrier)
+        {
+            _expected |= StatusSet.Of([(int)HttpStatusCode.NotFound]);
+        }
+    }
+
+    private void OpenWatched(HttpRequestMessage request)
+    {
+        user.Load.SharesClients = true;
+        user.Load.Http.NoteHost(request.RequestUri!);
+        IsOfOtherHost = !user.Load.Http.IsTarget(request.RequestUri!);
+        if (!IsOfOtherHost)
+        {
+            _known = user.Load.Http.Addresses.Find(request);
+            _endpoint = IsAwaited ? http.TakeNextEndpoint() : null;
+        }
+    }
 
     private HttpStream? FindStream(HttpResponseMessage response)
     {

@@ -84,6 +84,9 @@ internal sealed partial class UserHttp : IDisposable
     /// <summary>Gets or sets whether one of the user's requests was redirected.</summary>
     public bool HasRedirects { get; set; }
 
+    /// <summary>Gets or sets the timestamp at which the user had stopped, if it left requests behind.</summary>
+    public long? LeftAt { get; set; }
+
     /// <summary>Gets or sets the attempts of gRPC calls, once a channel of the user has repeated a call.</summary>
     public HedgedCalls? Hedges { get; set; }
 

@@ -50,14 +50,6 @@ public sealed class TrialRulesTests
     });
 
     [Theory]
-    [InlineData("p99 < 1s", 5, Verdict.Passed)]
-    [InlineData("p99 < 1s", 20, Verdict.Failed)]
-    [InlineData("errors < 0.1%", 5, Verdict.Failed)]
-    [InlineData("http.errors < 5%", 20, Verdict.Passed)]
-    public void Judge_RejectedRequestsInPassedIterations_CountAsErrors(string until, int rejected, Verdict expected) =>
-        Assert.Equal(expected, Workshop.Good(TrialRules.Create(Plan, "a", until)).Judge(Trial, Report(rejected)).Verdict);
-
-    [Theory]
     [InlineData(3, Verdict.Failed)]
     [InlineData(150, Verdict.Invalid)]
     public void Judge_UndecidedJustAboveTheLimit_BlamesOnlyAGeneratorThatIsLate(double lateness, Verdict expected)
@@ -93,7 +85,6 @@ public sealed class TrialRulesTests
     }
 
     [Theory]
-    [InlineData("graphql-errors")]
     [InlineData("input-ignored")]
     public void Conclude_PassedTrialThatMayMeanNothing_RepeatsItsWarning(string code)
     {

@@ -53,6 +53,15 @@ internal static class HttpRun
         return measured;
     }
 
+    /// <summary>Runs one iteration that must run to its end, and fail exactly if a request does.</summary>
+    public static async Task<ScenarioMeasurement> SurviveAsync(Uri target, Func<VirtualUser, CancellationToken, Task> run, HttpSettings? http = null)
+    {
+        var measured = await RunAsync(target, run, http);
+        var failed = Math.Sign(measured.Requests.Sum(requests => requests.Failed));
+        Assert.Equal((failed, failed), (measured.Failed, measured.Survived));
+        return measured;
+    }
+
     public static async Task<WebApplication> KestrelAsync(RequestDelegate answer, Action<ListenOptions>? listen = null)
     {
         var builder = WebApplication.CreateSlimBuilder();

@@ -24,7 +24,7 @@ public class UserHttpTests
         AssertHttp(measured, "get", 3, (200, 3), received: 39, sent: 0);
         AssertHttp(measured, "post", 3, (404, 3), received: 6, sent: 15);
         AssertHttp(measured, "(http)", 3, (200, 3), received: 39, sent: 0);
-        Assert.Equal(3, measured.ResponseOk.Count);
+        Assert.Equal("HTTP 404×3", measured.Errors.Text());
     }
 
     [Fact]

@@ -126,7 +126,7 @@ public sealed class LoginTests
     {
         await using var server = await KestrelAsync(_ => Task.CompletedTask);
 
-        await PassAsync(server.Address(), http: new() { Auth = new(AuthScheme.Ntlm) }, run: async (user, ct) =>
+        await SurviveAsync(server.Address(), http: new() { Auth = new(AuthScheme.Ntlm) }, run: async (user, ct) =>
         {
             Assert.All(["", " ", @"CORP\"], name => Assert.Throws<ArgumentException>(() => user.UseAccount(name, "a")));
             var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => user.Http.GetAsync("/", ct));

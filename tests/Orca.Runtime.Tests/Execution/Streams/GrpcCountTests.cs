@@ -45,11 +45,11 @@ public sealed class GrpcCountTests
     }
 
     [Theory]
-    [InlineData(3, 0, false, 1)]
-    [InlineData(3, 0, true, 0)]
-    [InlineData(3, 2, false, 0)]
-    [InlineData(1, 0, false, 0)]
-    public async Task Unavailable_Caught_FailsTheIterationOnlyForARefusedStream(int first, int second, bool checks, int failed)
+    [InlineData(3, 0, false)]
+    [InlineData(3, 0, true)]
+    [InlineData(3, 2, false)]
+    [InlineData(1, 0, false)]
+    public async Task Unavailable_Caught_FailsTheIteration(int first, int second, bool checks)
     {
         var calls = 0;
         await using var server = await ServeAsync(context => Interlocked.Increment(ref calls) == 1
@@ -66,7 +66,7 @@ public sealed class GrpcCountTests
             }
         });
 
-        Assert.Equal(failed, measured.ResponseFailed.Count);
+        Assert.Equal("grpc:Unavailable×1", measured.Errors.Text());
     }
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class GrpcCountTests
     {
         await using var server = await ServeAsync(context => ReplyAsync(context, [0, 0, 0, 0, 200, .. new byte[200]]));
 
-        var measured = await PassAsync(server.Address(), async (user, _) =>
+        var measured = await SurviveAsync(server.Address(), async (user, _) =>
         {
             user.Expect(expected);
             await Assert.ThrowsAsync<RpcException>(() => GetAsync(Connect(user)));

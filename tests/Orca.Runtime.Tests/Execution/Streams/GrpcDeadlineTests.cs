@@ -43,7 +43,7 @@ public sealed class GrpcDeadlineTests
             },
             listen => listen.Protocols = HttpProtocols.Http2);
 
-        var measured = await PassAsync(server.Address(), async (user, _) =>
+        var measured = await SurviveAsync(server.Address(), async (user, _) =>
         {
             user.Expect(expects);
             var handler = new EndsAfterHeaders(due, end) { InnerHandler = user.HttpHandler };

@@ -304,7 +304,7 @@ public class HttpStreamTests
             },
             listen => listen.Protocols = HttpProtocols.Http2);
 
-        var measured = await PassAsync(server.Address(), async (user, ct) =>
+        var measured = await SurviveAsync(server.Address(), async (user, ct) =>
         {
             user.Expect(isExpected ? "grpc:DeadlineExceeded" : "grpc:NotFound");
             var invoker = GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker();
@@ -339,7 +339,7 @@ public class HttpStreamTests
             },
             listen => listen.Protocols = HttpProtocols.Http2);
 
-        var measured = await PassAsync(server.Address(), async (user, _) =>
+        var measured = await SurviveAsync(server.Address(), async (user, _) =>
         {
             user.Expect(expected);
             var invoker = GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker();
@@ -367,7 +367,7 @@ public class HttpStreamTests
         using var sending = new CancellationTokenSource();
         var method = new Method<byte[], byte[]>(MethodType.Unary, "shop.Cart", "Get", Marshallers.Create(Cancel, Cancel), Bytes);
 
-        var measured = await PassAsync(server.Address(), async (user, _) =>
+        var measured = await SurviveAsync(server.Address(), async (user, _) =>
         {
             user.Expect(expected);
             var invoker = GrpcChannel.ForAddress(user.Context.Target!, new() { HttpHandler = user.HttpHandler }).CreateCallInvoker();
