@@ -26,10 +26,14 @@ public sealed class ClientsLoadTest : ILoadTest
     private Uri _address = null!;
     private TimeSpan _timeout;
 
+    // Whether the clients ask for a body, and read it as a stream if they can.
+    private bool _reads;
+
     public async ValueTask SetUpAsync(LoadTestContext context, CancellationToken ct)
     {
         _address = new($"http://127.0.0.1:{context.Parameters["ports"]!.Split('-')[Array.IndexOf(Names, context.Scenario)]}");
         _timeout = TimeSpan.FromSeconds(double.Parse(context.Parameters["timeout"]!, CultureInfo.InvariantCulture));
+        _reads = context.Parameters["reads"] == "true";
         var handler = context.Parameters["handler"] == "shared" ? context.SharedHttpHandler : null;
         _call = context.Scenario switch
         {
@@ -61,6 +65,11 @@ public sealed class ClientsLoadTest : ILoadTest
 
         var client = new AmazonS3Client(new BasicAWSCredentials("dummy", "s3cr3t-of-aws"), config);
         await Task.WhenAny(client.PutBucketAsync("setup", ct));
+        if (_reads)
+        {
+            return async (number, ct) => await DrainAsync((await client.GetObjectAsync("setup", $"photos/{number}", ct)).ResponseStream, ct);
+        }
+
         return (number, ct) => client.PutObjectAsync(new() { BucketName = "setup", Key = $"photos/{number}", ContentBody = "tea" }, ct);
     }
 
@@ -75,6 +84,12 @@ public sealed class ClientsLoadTest : ILoadTest
         }
 
         var photos = new BlobContainerClient(new Uri(_address, "/account/photos?sv=2024-11-04&sig=s3cr3t0f4zure"), options);
+        if (_reads)
+        {
+            return async (number, ct) =>
+                await DrainAsync((await photos.GetBlobClient($"{number}").DownloadStreamingAsync(cancellationToken: ct)).Value.Content, ct);
+        }
+
         return (number, ct) => photos.GetBlobClient($"{number}").UploadAsync(new BinaryData("tea"), overwrite: true, ct);
     }
 
@@ -101,7 +116,7 @@ public sealed class ClientsLoadTest : ILoadTest
         }
 
         var client = new ElasticsearchClient(settings.RequestTimeout(_timeout).DisableMetaHeader());
-        return (_, ct) => client.PingAsync(ct);
+        return (_, ct) => _reads ? client.InfoAsync(ct) : client.PingAsync(ct);
     }
 
     private Call UseRestSharp(HttpMessageHandler? handler)
@@ -113,6 +128,11 @@ public sealed class ClientsLoadTest : ILoadTest
         }
 
         var client = new RestClient(options);
+        if (_reads)
+        {
+            return async (number, ct) => await DrainAsync(await client.DownloadStreamAsync(new($"/orders/{number}"), ct), ct);
+        }
+
         return (number, ct) => client.ExecuteAsync(new RestRequest($"/orders/{number}").AddHeader("X-Api-Key", "s3cr3t-of-rest"), ct);
     }
 
@@ -121,14 +141,23 @@ public sealed class ClientsLoadTest : ILoadTest
         var http = handler is null ? KiotaClientFactory.Create() : KiotaClientFactory.Create(finalHandler: handler);
         http.Timeout = _timeout;
         var adapter = new HttpClientRequestAdapter(new AnonymousAuthenticationProvider(), httpClient: http);
-        return (number, ct) => adapter.SendNoContentAsync(
-            new RequestInformation { HttpMethod = Microsoft.Kiota.Abstractions.Method.GET, URI = new(_address, $"/orders/{number}") },
-                null, ct);
+        return async (number, ct) =>
+        {
+            var request = new RequestInformation { HttpMethod = Microsoft.Kiota.Abstractions.Method.GET, URI = new(_address, $"/orders/{number}") };
+            await (_reads
+                ? DrainAsync(await adapter.SendPrimitiveAsync<Stream>(request, null, ct), ct)
+                : adapter.SendNoContentAsync(request, null, ct));
+        };
     }
 
     private Call UseFlurl(HttpMessageHandler? handler)
     {
         var client = handler is null ? new FlurlClient($"{_address}") : new FlurlClient(new HttpClient(handler), $"{_address}");
+        if (_reads)
+        {
+            return async (number, ct) => await DrainAsync(await client.Request("orders", number).GetStreamAsync(cancellationToken: ct), ct);
+        }
+
         return (number, ct) => client.Request("orders", number).WithTimeout(_timeout).GetAsync(cancellationToken: ct);
     }
 
@@ -145,7 +174,19 @@ public sealed class ClientsLoadTest : ILoadTest
     {
         var request = WebRequest.CreateHttp(new Uri(_address, "/moved"));
         request.Timeout = (int)_timeout.TotalMilliseconds;
-        request.GetResponse().Dispose();
+        using var response = request.GetResponse();
+        if (_reads)
+        {
+            response.GetResponseStream().CopyTo(Stream.Null);
+        }
+    }
+
+    private static async Task DrainAsync(Stream? body, CancellationToken ct)
+    {
+        await using (body)
+        {
+            await body!.CopyToAsync(Stream.Null, ct);
+        }
     }
 }
 

@@ -13,7 +13,8 @@
 #:include ClientsLoadTest.cs
 #:include WcfHandler.cs
 
-var test = LoadTest.Create(args).Plan(plan => plan.Parameter("handler", "own").Parameter("ports", "").Parameter("timeout", "30"));
+var test = LoadTest.Create(args)
+    .Plan(plan => plan.Parameter("handler", "own").Parameter("ports", "").Parameter("timeout", "30").Parameter("reads", "false"));
 foreach (var client in ClientsLoadTest.Names)
 {
     test.Scenario<ClientsLoadTest>(client, Load.Iterations(24, users: 3).For(minutes: 3));
