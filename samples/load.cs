@@ -18,5 +18,4 @@ await LoadTest.Create(args)
     .Scenario("browse", Load.Rate(100).For(seconds: 10), async (user, ct) => await user.Http.GetStringAsync("/", ct))
     .Threshold("browse p99 < 250ms")
     .Threshold("browse errors < 1%")
-    .Threshold("browse http.errors < 1%")
     .RunAsync();

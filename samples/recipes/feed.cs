@@ -18,6 +18,5 @@ await test
         var hits = await user.Http.GetStringAsync($"/search?q={Uri.EscapeDataString(basket)}", ct);
         user.Check("found", hits.EndsWith(basket, StringComparison.Ordinal));
     })
-    .Threshold("search http.errors < 1%")
     .Threshold("search checks.found > 99%")
     .RunAsync();

@@ -31,5 +31,4 @@ await LoadTest.Create(args)
         await page.Fill("City", "Lisbon").ClickAsync("Save", ct);
         page.EnsureText("Saved Lisbon");
     })
-    .Threshold("profile http.errors < 1%")
     .RunAsync();

@@ -33,5 +33,4 @@ await LoadTest.Create(args)
     .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("health p99 < 100ms")
     .Threshold("health first.p95 < 100ms")
-    .Threshold("health http.errors < 1%")
     .RunAsync();

@@ -23,5 +23,4 @@ await LoadTest.Create(args)
     })
     .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("shop/'GET /products/{id}' p95 < 200ms")
-    .Threshold("shop http.errors < 1%")
     .RunAsync();

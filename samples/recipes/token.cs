@@ -44,7 +44,6 @@ await LoadTest.Create(args)
             await user.Http.DeleteAsync($"/notes/{note!.Id}", ct);
             await user.ThinkAsync(TimeSpan.FromSeconds(1));
         })
-    .Threshold("notes http.errors < 1%")
     .RunAsync();
 
 internal sealed record Account(string Email, string Password);

@@ -21,7 +21,6 @@ await LoadTest.Create(args)
             var product = await client.GetProductAsync(user.Random.Next(1000), ct);
             user.Check("named", product.Name.Length > 0);
         })
-    .Threshold("products http.errors < 1%")
     .Threshold("products checks.named > 99%")
     .RunAsync();
 

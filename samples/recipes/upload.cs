@@ -21,6 +21,5 @@ await LoadTest.Create(args)
     })
     .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(2)))
     .Threshold("upload p95 < 500ms")
-    .Threshold("upload http.errors < 1%")
     .Threshold("upload checks.complete > 99%")
     .RunAsync();

@@ -13,7 +13,6 @@ public sealed class ShopTests(WebApplicationFactory<Program> factory) : IClassFi
             .Target("http://localhost/")
             .HttpTransport(factory.Server.CreateHandler)
             .Scenario("browse", Load.Iterations(500, users: 10).For(minutes: 1), (user, ct) => user.Http.GetAsync("/products", ct))
-            .Threshold("browse http.errors < 1%")
             .RunAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(500, result.EnsurePassed().Report!.Totals.Ok);

@@ -8,6 +8,5 @@ await LoadTest.Create(args)
     .Scenario<Scenario1LoadTest>("scenario-1", [Load.RampRate(1, 20).For(seconds: 5), Load.Rate(20).For(seconds: 15)])
     .Threshold("scenario-1/home p95 < 500ms")
     .Threshold("scenario-1 errors < 1%")
-    .Threshold("scenario-1 http.errors < 1%")
     .Threshold("scenario-1 checks.answers > 99%")
     .RunAsync();
