@@ -12,7 +12,7 @@ public sealed class LoginRedirectTests
     [InlineData("GET /logout", "/login", false, false)]
     [InlineData("GET /orders", "/authors?from=/orders", false, false)]
     [InlineData("GET /orders", "/sso", false, false)]
-    public async Task Run_RedirectedAgainAndAgain_WarnsUnlessItLogsIn(string request, string location, bool logsIn, bool warns)
+    public async Task Run_RedirectedAgainAndAgain_FailsUnlessItLogsIn(string request, string location, bool logsIn, bool fails)
     {
         var (method, path, reached) = (request.Split(' ')[0], request.Split(' ')[1], location.Split('?')[0]);
         await using var site = await Site.StartAsync(
@@ -27,10 +27,10 @@ public sealed class LoginRedirectTests
             }
         });
 
-        var sentence = result.EnsurePassed().Report!.Sentence;
+        var sentence = result.Report!.Sentence;
         Assert.Equal(5, site.Log.Count(received => received is { Method: "GET" } && received.Target == location));
-        Assert.Equal(warns, sentence.IsWarning);
-        Assert.Equal(warns, sentence.Text.Contains($"'visit' was sent to the log-in page {reached} 5 times, and never filled it."));
-        Assert.Equal(warns, sentence.ToString().Contains($"The redirects came from {request}."));
+        Assert.Equal((fails ? ExitCode.Failed : ExitCode.Passed, false), (result.ExitCode, sentence.IsWarning));
+        Assert.Equal(fails, sentence.Text.Contains($"'visit' was sent to the log-in page {reached} 5 times, and never filled it."));
+        Assert.Equal(fails, sentence.ToString().Contains($"The redirects came from {request}."));
     }
 }

@@ -83,13 +83,17 @@ public sealed class RefusalTests
             return context.Response.WriteAsync(context.Request.Method == "POST" ? Note + "<p class=errornote>Needed." : Note);
         });
 
-        var result = await site.VisitAsync(async (page, ct) =>
+        (int Status, string? Refusal, Exception? Second) seen = default;
+
+        var result = await site.RunAsync(async (user, ct) =>
         {
+            var page = await user.OpenPageAsync("/", ct);
             await page.ExpectRefusal().ClickAsync("Go", ct);
-            Assert.Equal((status, "Needed."), (page.Status, page.Refusal));
-            await Assert.ThrowsAsync<FormRefusedException>(() => page.SubmitAsync(ct));
+            seen = (page.Status, page.Refusal, await Record.ExceptionAsync(() => page.SubmitAsync(ct)));
         });
 
+        Assert.Equal((status, "Needed.", typeof(FormRefusedException)), (seen.Status, seen.Refusal, seen.Second?.GetType()));
+        Assert.Equal(status == 422 ? 1 : 0, result.Report!.Totals.Failed);
         Assert.Equal((1, 0), (result.Step("Go").Ok, result.Step("Go").Http!.Failed));
     }
 
@@ -99,7 +103,7 @@ public sealed class RefusalTests
     [InlineData("/login", false, false)]
     [InlineData("/logout", false, false)]
     [InlineData("/", false, false)]
-    public async Task Run_SentToLoginAgainAndAgain_WarnsUnlessItFillsIt(string address, bool fills, bool warns)
+    public async Task Run_SentToLoginAgainAndAgain_FailsUnlessItFillsIt(string address, bool fills, bool fails)
     {
         await using var site = await Site.StartAsync(
             ("GET /orders", "/login"), ("GET /logout", "/login"), ("GET /login", Login), ("GET /", "/home"), ("GET /home", Box));
@@ -110,9 +114,9 @@ public sealed class RefusalTests
             _ = fills ? page.Fill("p", "sesame") : page;
         });
 
-        var sentence = result.EnsurePassed().Report!.Sentence;
-        Assert.Equal(warns, sentence.IsWarning);
-        Assert.Equal(warns, sentence.Text.Contains("'visit' was sent to the log-in page /login 5 times, and never filled it."));
+        var sentence = result.Report!.Sentence;
+        Assert.Equal((fails ? ExitCode.Failed : ExitCode.Passed, false), (result.ExitCode, sentence.IsWarning));
+        Assert.Equal(fails, sentence.Text.Contains("'visit' was sent to the log-in page /login 5 times, and never filled it."));
     }
 
     private static PageSource Source(string html) => new(new("http://localhost/"), Encoding.UTF8.GetBytes(html));

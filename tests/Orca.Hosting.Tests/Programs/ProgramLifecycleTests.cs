@@ -114,8 +114,9 @@ public sealed class ProgramLifecycleTests : IDisposable
     [InlineData(true, "", "visit/home http.errors < 60%", ExitCode.Failed)]
     [InlineData(true, "", "http.errors < 60%", ExitCode.Passed)]
     [InlineData(true, "expects", "count > 9", ExitCode.Passed)]
-    [InlineData(true, "checks", "count > 9", ExitCode.Passed)]
-    [InlineData(false, "", "count > 0", ExitCode.Passed)]
+    [InlineData(true, "checks", "count > 9", ExitCode.Failed)]
+    [InlineData(false, "", "count > 0", ExitCode.Failed)]
+    [InlineData(false, "", "http.errors < 60%", ExitCode.Passed)]
     [Trait("Duration", "Slow")]
     public async Task Once_ARequestIsRejected_FailsUnlessTheTestAllowsIt(bool isOnce, string test, string threshold, int expected)
     {

@@ -80,8 +80,8 @@ public sealed class BadInputTests : IDisposable
     }
 
     [Theory]
-    [InlineData("2.99.0")]
-    [InlineData("3.0.0")]
+    [InlineData("3.99.0")]
+    [InlineData("4.0.0")]
     public async Task Run_PackageForALaterOrca_ReturnsOneProblemWithBothVersions(string contract)
     {
         _shop.Add(TestPackage.WithTest("Acme.Newer").Contract(contract).File("orca.json", PlanText.Of("Acme.Newer")));

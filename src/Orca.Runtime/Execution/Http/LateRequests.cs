@@ -21,7 +21,7 @@ internal sealed class LateRequests
             return;
         }
 
-        http.LeftAt = clock.GetTimestamp();
+        http.StoppedAt ??= clock.GetTimestamp();
         Interlocked.Increment(ref _open);
         _ = CloseLaterAsync(http, [.. pending.Select(meter => (meter, meter.Pending))], clock);
     }

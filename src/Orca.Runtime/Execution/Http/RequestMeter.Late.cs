@@ -34,11 +34,11 @@ internal sealed partial class RequestMeter
         && _began <= user.Streams.ReleasedAt;
 
     // The user's token may be a new one by now.
-    private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt && (IsWatched ? IsAtStopOrCut : IsBeforeTimeout);
+    private bool IsCanceledWithItsUser => _clock.Now >= user.DismissedAt && IsBeforeTimeout && IsAtStopOrCut;
 
-    // The timeout of another client is unknown. But a test cancels what it has left behind when it stops the user.
-    private bool IsAtStopOrCut =>
-        user.Cut.IsCancellationRequested || http.LeftAt is not { } left || _clock.Duration(_clock.Now - left) < CancellationTakes;
+    // Any other cancellation is a timeout of the test or its client. But a test cancels what it has left behind when it stops the user.
+    private bool IsAtStopOrCut => user.Cut.IsCancellationRequested
+        || (http.IsStopping && (http.StoppedAt is not { } at || _clock.Duration(_clock.Now - at) < CancellationTakes));
 
     // A timer can fire a little early.
     private bool IsBeforeTimeout =>

@@ -84,8 +84,11 @@ internal sealed partial class UserHttp : IDisposable
     /// <summary>Gets or sets whether one of the user's requests was redirected.</summary>
     public bool HasRedirects { get; set; }
 
-    /// <summary>Gets or sets the timestamp at which the user had stopped, if it left requests behind.</summary>
-    public long? LeftAt { get; set; }
+    /// <summary>Gets or sets whether the user's stop has begun.</summary>
+    public bool IsStopping { get; set; }
+
+    /// <summary>Gets or sets the timestamp at which that stop has ended, if the user left requests behind.</summary>
+    public long? StoppedAt { get; set; }
 
     /// <summary>Gets or sets the attempts of gRPC calls, once a channel of the user has repeated a call.</summary>
     public HedgedCalls? Hedges { get; set; }

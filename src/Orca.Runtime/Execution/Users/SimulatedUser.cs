@@ -291,6 +291,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     public override async ValueTask StopAsync(CancellationToken ct)
     {
         IsStarted = false;
+        _http?.IsStopping = true;
         var stopping = Task.CompletedTask;
         try
         {

@@ -26,7 +26,8 @@ internal static class FailureRules
             yield return Merge(run, [.. group]) with { Violation = ViolationOf(group.First().Work) };
         }
 
-        foreach (var work in run.Failed.Where(work => failed[false].Contains(work) || ViolationOf(work) is not { Excuse: null }))
+        foreach (var work in run.Failed.Where(work => failed[false].Contains(work) || ViolationOf(work)?.Excuse is not null
+            || judged.Find(Rule.StraysFailed, work.Name) is not null))
         {
             var (overLimit, strays) = (work.FindOverLimit(), judged.Find(Rule.StraysFailed, work.Name));
             if ((overLimit ?? (strays is null ? null : [.. work.Work.Requests])) is { } requests
