@@ -15,6 +15,15 @@ internal sealed record Case(ImmutableArray<Script> Scripts, TargetKind Target)
 
     public int Drones { get; init; } = 1;
 
+    public ClientKind Client { get; init; }
+
+    /// <summary>Gets whether the target is on loopback, which a client of its own then calls by another name.</summary>
+    public bool IsOnLoopback { get; init; }
+
+    public string Address => IsOnLoopback ? "http://127.0.0.1:5000/" : "http://shop.test/";
+
+    public string OwnAddress => IsOnLoopback ? "http://localhost:5000/" : Address;
+
     /// <summary>Gets the network of each drone. Empty if they are all alike.</summary>
     public ImmutableArray<Link> Links { get; init; } = [];
 
@@ -112,7 +121,13 @@ internal sealed record Get(string Path, Handling Handling) : Act
 {
     /// <summary>Gets whether it is the handshake of a WebSocket, which stays open until the iteration ends.</summary>
     public bool Upgrades { get; init; }
+
+    /// <summary>Gets the client's own timeout for a call that a target which <see cref="TargetKind.Hangs"/> never answers.</summary>
+    public double? Deadline { get; init; }
 }
+
+/// <summary>Expects <c>timeout</c> or <c>no-response</c> for the rest of the iteration.</summary>
+internal sealed record Allow(string What) : Act;
 
 /// <summary>A call of the target in a protocol that Orca doesn't see.</summary>
 internal sealed record Call(string Path) : Act;
@@ -140,7 +155,7 @@ internal enum Handling
     Ensure,
     Expect,
 
-    /// <summary>Goes on after a request without a response.</summary>
+    /// <summary>Goes on after any error, as with an SDK that returns errors as values.</summary>
     Catch,
 
     /// <summary>Doesn't wait for it.</summary>

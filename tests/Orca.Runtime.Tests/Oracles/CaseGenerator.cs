@@ -4,7 +4,7 @@ using Orca.Plans;
 namespace Orca.Tests.Oracles;
 
 /// <summary>Draws the case of a seed. Runs are short and small, so that thousands fit into minutes.</summary>
-internal sealed class CaseGenerator(int seed)
+internal sealed partial class CaseGenerator(int seed)
 {
     private readonly Random _random = new(seed);
     private int _names;

@@ -10,24 +10,43 @@ internal static class CaseProgram
     public static string Write(Case run)
     {
         var text = new StringBuilder(
-            "#:project src/Orca.Hosting\nusing System.Net;\nusing System.Security.Cryptography;\nusing System.Text;\n\n");
+            "#:project src/Orca.Hosting\n#:property PublishAot=false\n"
+            + "using System.Diagnostics;\nusing System.Net;\nusing System.Security.Cryptography;\nusing System.Text;\n"
+            + "using Orca;\nusing Orca.Hosting;\nusing Orca.Plans;\n\n");
         text.AppendLine($"// dotnet run load.cs {string.Join(' ', Options(run))}");
         text.AppendJoin("", run.Changes.Select(change => $"// By hand: {change}\n"));
         text.AppendJoin("", run.Links.Select((link, drone) => $"// Only in the oracle, drone {drone} has this network: {link}\n"));
         text.Append(run.DronesGiveUpAt is { } at ? $"// The leader sleeps, and the drones give up after {Write(at)} s.\n" : "");
-        text.AppendLine("await LoadTest.Create(args).Target(\"http://shop.test/\").HttpTransport(() => Shop.Target)");
+        text.AppendLine($"await LoadTest.Create(args).Target(\"{run.Address}\").HttpTransport(() => Shop.Target)");
         text.AppendJoin("", run.Scripts.Select(WriteScenario));
         text.AppendJoin("", run.Limits.Select(limit => $"    .Plan(plan => plan.Threshold(\"{limit}\", abort: {Write(limit.Aborts)}))\n"));
         text.AppendLine("    .RunAsync();");
-        var settings = string.Join(", ", Settings(run.Target));
         text.AppendJoin('\n', (string[])
-        [
-            "", .. run.Scripts.SelectMany(WriteTest), "internal static class Shop",
-            .. Block([$"public static readonly SimulatedTarget Target = new(new() {{ {settings} }}, TimeProvider.System);"], "\n\n"),
-        ]);
-        var target = File.ReadAllText(Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "SimulatedTarget.cs"));
-        return text.Append(target[target.IndexOf("///", StringComparison.Ordinal)..]).ToString();
+            ["", .. run.Scripts.SelectMany(WriteTest), "internal static class Shop", .. Block(WriteShop(run), "\n\n")]);
+        return text.Append(Copy("SimulatedTarget.cs")).Append(Copy("OtherClient.cs")).ToString();
     }
+
+    private static string Copy(string file) =>
+        File.ReadAllText(Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", file)).Split("namespace Orca.Tests.Oracles;\n")[1];
+
+    private static string[] WriteShop(Case run) =>
+    [
+        "public static readonly SimulatedTarget Target =",
+        $"    new(new() {{ {string.Join(", ", Settings(run.Target))} }}, TimeProvider.System);",
+        $"public static ClientKind Kind {{ get; }} = ClientKind.{run.Client};",
+        $"private static readonly HttpClient Own = OtherClient.Of(Target, \"{run.OwnAddress}\");",
+        "public enum ClientKind { UserHandler, UserHttp, SharedHandler, Own }",
+        "public static async Task<HttpResponseMessage> GetAsync(",
+        $"    VirtualUser user, string path, CancellationToken ct, double timeout = {Write(run.Timeout)})",
+        .. Block(
+        [
+            "using var limit = CancellationTokenSource.CreateLinkedTokenSource(ct);",
+            "limit.CancelAfter(TimeSpan.FromSeconds(timeout));",
+            "var client = Kind == ClientKind.Own ? Own : Kind != ClientKind.SharedHandler ? user.Http",
+            "    : new(user.Context.SharedHttpHandler, false) { BaseAddress = user.Http.BaseAddress };",
+            "return await client.GetAsync(path, limit.Token);",
+        ], ""),
+    ];
 
     private static IEnumerable<string> Options(Case run) =>
     [
@@ -49,7 +68,8 @@ internal static class CaseProgram
     {
         var (hasFeed, kind) = (script.Feed is not null, script.Feed?.IsUnique == true ? "Unique" : "Circular");
         var wrong = script.LockedOutEvery > 0 ? $"(user.Id + 1) % {script.LockedOutEvery} == 0 ? \"/login?wrong\" : " : "";
-        var logIn = $"await user.Http.GetStringAsync({wrong}$\"/login{(hasFeed ? "?row={Rows.Next(user)}" : "")}\", ct);";
+        var logIn = $"(await Shop.GetAsync(user, {wrong}$\"/login{(hasFeed ? "?row={Rows.Next(user)}" : "")}\", ct))"
+            + ".EnsureSuccessStatusCode();";
         string[] run =
         [
             .. If(script.Identity == Identity.ReadsId, "_ = user.Id;"),
@@ -101,6 +121,7 @@ internal static class CaseProgram
     private static IEnumerable<string> Write(IEnumerable<Act> acts, string query) => acts.SelectMany(act => act switch
     {
         Get get => [Write(get, query)],
+        Allow allow => [$"user.Expect(\"{allow.What}\");"],
         Call call => [$"await Shop.Target.ServeAsync(\"{call.Path}\", \"\", null, ct);"],
         Think think => [$"await user.ThinkAsync(TimeSpan.FromSeconds({Write(think.Min)}), TimeSpan.FromSeconds({Write(think.Max)}));"],
         InStep step => [$"await user.StepAsync(\"{step.Name}\", async ct =>", .. Block(Write(step.Parts, query), ");")],
@@ -119,7 +140,8 @@ internal static class CaseProgram
         var send = get.Upgrades
             ? $"user.Http.SendAsync(new(HttpMethod.Get, {address}) {{ Headers = {{ {{ \"Upgrade\", \"websocket\" }} }} }}, "
                 + "HttpCompletionOption.ResponseHeadersRead, ct)"
-            : $"user.Http.GetAsync({address}, ct)";
+            : get.Deadline is { } deadline ? $"Shop.GetAsync(user, \"{get.Path}?hang\", ct, timeout: {Write(deadline)})"
+            : $"Shop.GetAsync(user, {address}, ct)";
         return get.Handling switch
         {
             Handling.Ensure when get.Upgrades =>
@@ -135,6 +157,7 @@ internal static class CaseProgram
     private static string Write(object value) => value switch
     {
         bool truth => truth ? "true" : "false",
+        Break where => $"Break.{where}",
         string text => $"\"{text}\"",
         _ => FormattableString.Invariant($"{value}"),
     };

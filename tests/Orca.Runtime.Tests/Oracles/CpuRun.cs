@@ -28,6 +28,8 @@ internal sealed record CpuCase(Pacing Pacing, double Demand)
     /// <inheritdoc cref="SimulatedCpu.Blocks"/>
     public bool Blocks { get; init; }
 
+    public ClientKind Client { get; init; }
+
     public double Latency { get; init; } = 0.003;
 
     /// <summary>Gets the share of the run, from its start, in which the target answers 429.</summary>
@@ -125,6 +127,7 @@ internal sealed class CpuRun : ILoadTest
         };
         Case whole = new([new("work", [load], []) { Pace = drawn.Pacing == Pacing.Pace ? 2 : 0 }], target)
         {
+            Client = drawn.Client,
             Drones = drawn.Drones,
             WarmUp = drawn.WarmUp,
             Grace = drawn.Grace,
@@ -156,8 +159,8 @@ internal sealed class CpuRun : ILoadTest
         }
 
         var began = _time!.GetTimestamp();
-        using var client = new HttpMessageInvoker(user.HttpHandler, disposeHandler: false);
-        using var response = await user.StepAsync("call", token => client.SendAsync(new(HttpMethod.Get, "/item"), token));
+        var (client, get) = (_run.Scripted[user.Context.Drone.Index].Client, new Get("/item", Handling.Ignore));
+        using var response = await user.StepAsync("call", token => client.SendAsync(user, get, new(HttpMethod.Get, get.Path), token));
         await _run.Cpus[user.Context.Drone.Index].ComputeAsync((1 - Case.InRequest) * CpuCase.Cost);
         if (_time.GetElapsedTime(began).TotalSeconds > Case.Deadline)
         {

@@ -91,7 +91,8 @@ internal sealed partial class Laws
 
     private void CookiesStayWithTheirVisitor()
     {
-        if (!_case.Target.SetsCookies)
+        // A client of its own has its own cookies.
+        if (!_case.Target.SetsCookies || _case.Client == ClientKind.Own)
         {
             return;
         }

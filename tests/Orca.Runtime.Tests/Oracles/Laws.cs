@@ -70,7 +70,10 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
         ClosedRateGoesByTheUsersTime();
         StuckWorkCounts();
         InterruptionHidesOnlyWhatItCut();
+        FailedRequestsFailWhatSentThem();
         OnlyItsOwnLimitExcusesAFailure();
+        LateFailuresCount();
+        SomethingMustWork();
         BranchesKeepTheirFigures();
         LimitOfTheTestIsNotTheTargets();
         ThinkTimeIsNotActiveTime();
@@ -175,7 +178,8 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
 
         // So few times can't always rule out a long tail. The run must then say so.
         var isUnsure = _reference.Iterations.Count <= 40 && Findings.Any(finding => finding.Code == "backlog-possible");
-        if (_case.Target.Latency > 0.2 || backlog < 0.3 * _reference.Iterations.Count || isUnsure)
+        if (_case.Target.Latency + _case.Target.BodyTime > 0.2 || _case.Target.Hangs
+            || backlog < 0.3 * _reference.Iterations.Count || isUnsure)
         {
             return;
         }
@@ -263,17 +267,9 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
             ? 1
             : 5, fault, $"{uncovered} of {all.Count}. {Sentence}");
 
-        var requests = _reference.Visits.SelectMany(
-            visit => visit.Deeds.Where(deed => deed.Act is Get && _reference.IsMeasured(deed.Began))).ToList();
-        var mostlyWorked =
-            requests.Count(deed => deed.Status is not (200 or 101)) * 2
-            <= requests.Count(deed => deed.Act is Get { Path: not ("/login" or "/logout") })
-            && _reference.Finished.Exists(visit => !Reference.FailuresOf(visit).Any());
+        var hasWorked = _reference.Finished.Exists(_reference.HasWorked);
         var isComplete = IsAlone && RanToItsEnd && _reference.AllEnded && script.Load[0] is not IterationsStage && !Fails(script.TearDown);
-
-        // Orca can't see whether a parallel branch has caught its exception.
-        isComplete &= !IsParallel || !requests.Exists(deed => deed is { Act: Get { Handling: Handling.Catch }, Thrown: not null });
-        Expect(isTooMany || !mostlyWorked || !isComplete || !report.Thresholds.All(result => result.Passed)
+        Expect(isTooMany || !hasWorked || !isComplete || !report.Thresholds.All(result => result.Passed)
             || report.Verdict == Verdict.Passed,
             5, "A run fails, though its thresholds hold and cover its failures", Sentence);
     }
@@ -412,8 +408,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
     }
 
     /// <summary>Gets whether the reference alone decides which iterations failed. Parallel branches blur the order of events.</summary>
-    private bool HasPlainFailures =>
-        AllStarted && !script.Forgets && HasRowsLeft && !(IsParallel && (_case.Target.Status == 503 || _case.WarmUp > 0));
+    private bool HasPlainFailures => AllStarted && !script.Forgets && HasRowsLeft && !(IsParallel && _case.WarmUp > 0);
 
     private bool IsParallel => script.AllActs.Any(act => act is Together);
 
@@ -434,7 +429,8 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
             if (reported is not null)
             {
                 yield return ($"{reported["name"]}", Number(reported["rate"]),
-                    finished.Sum(visit => visit.Deeds.Count(deed => ReferenceEquals(deed.Act, act))));
+                    finished.Sum(visit => visit.Deeds.Count(
+                        deed => act is Get get ? (deed.Act as Get)?.Path == get.Path : deed.Act == act)));
             }
         }
     }

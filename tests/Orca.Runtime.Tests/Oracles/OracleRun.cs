@@ -88,7 +88,7 @@ internal sealed class OracleRun
         Name = "oracle",
         Seed = 42,
         Precision = 2,
-        Target = new("http://shop.test/"),
+        Target = new(Case.Address),
         WarmUp = TimeSpan.FromSeconds(Case.WarmUp),
         Grace = TimeSpan.FromSeconds(Case.Grace),
         Thresholds = [.. Case.Limits.Select(Parse)],
@@ -302,17 +302,14 @@ internal sealed class OracleRun
     {
         var script = Case.Scripts.Single(known => known.Name == scenario.Name);
         script = rank == Case.Drones - 1 ? script : script with { SetUp = Hook.None, TearDown = Hook.None };
-        Scripted.Add(new(script, Target, _time, _feeds[script.Name], Visits));
+        var network = Transport ?? Cpus.ElementAtOrDefault(rank) ?? Networks.ElementAtOrDefault(rank) ?? (HttpMessageHandler)Target;
+        Scripted.Add(new(script, Target, new(Case, network, _time), _time, _feeds[script.Name], Visits));
         var test = Tests?.Invoke(scenario, _time) ?? Scripted[^1];
         return new(scenario, test, NoParameters, NullLogger.Instance)
         {
             Services = Services,
             StartsUsers = script.LogsIn,
-            HttpSetUp = new HttpSetUp
-            {
-                Transport = () =>
-                    Transport ?? Cpus.ElementAtOrDefault(rank) ?? Networks.ElementAtOrDefault(rank) ?? (HttpMessageHandler)Target,
-            },
+            HttpSetUp = new HttpSetUp { Transport = () => network },
         };
     }
 

@@ -46,7 +46,8 @@ public sealed class OracleTests
     [InlineData(9015364)] // Two branches throw for a 404 at once.
     [InlineData(9614547)] // A change of the load gives users to drones without unique rows.
     [Trait("Duration", "Slow")]
-    public void Seed_OfARareCase_BreaksNoLaw(int seed) => Assert.Empty(Check(Draw(seed), seed));
+    public void Seed_OfARareCase_BreaksNoLaw(int seed) =>
+        Assert.Empty(Check(DrawWithoutClient(seed), seed).Concat(Check(Draw(seed), seed)));
 
     [Fact]
     public void Switches_OfEachLaw_MatchOnePlaceInTheSource()
@@ -58,14 +59,16 @@ public sealed class OracleTests
         Assert.All(switches, fields => Assert.Equal(2, File.ReadAllText(Repository.PathOf(fields[1])).Split(fields[2]).Length));
     }
 
-    internal static Case Draw(int seed) => (seed % 7) switch
+    internal static Case Draw(int seed) => CaseGenerator.WithClient(DrawWithoutClient(seed));
+
+    internal static Case DrawWithoutClient(int seed) => (seed % 7) switch
     {
         3 => new HostsGenerator(seed).Draw(),
         6 when seed % 5 != 0 => new HostsGenerator(seed).DrawTwoTroubles(),
         _ => new CaseGenerator(seed).Draw(),
     };
 
-    private static List<Violation> Check(Case drawn, int seed)
+    internal static List<Violation> Check(Case drawn, int seed)
     {
         try
         {
@@ -84,6 +87,7 @@ public sealed class OracleTests
         var violations = Laws.Check(run, report);
         var relate = drawn.Links.IsEmpty ? Relations.All[seed % Relations.All.Length] : Relations.OneTroubleLess;
         var relation = report.StartTime is null ? null : relate(drawn, report);
+        violations.AddRange(Relations.OtherClients(drawn, report));
         return relation is null ? violations : [.. violations, relation];
     }
 

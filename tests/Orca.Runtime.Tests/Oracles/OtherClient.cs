@@ -7,10 +7,10 @@ internal static class OtherClient
     /// <summary>
     /// Returns a client that raises .NET's events around a simulated target, with the handler that does so around sockets.
     /// </summary>
-    public static HttpClient Of(HttpMessageHandler target)
+    public static HttpClient Of(HttpMessageHandler target, string address = "http://shop.test/")
     {
         var type = typeof(HttpClient).Assembly.GetType("System.Net.Http.DiagnosticsHandler", throwOnError: true)!;
-        var constructor = Assert.Single(type.GetConstructors());
+        var constructor = type.GetConstructors().Single();
         var arguments = constructor.GetParameters().Select(parameter => parameter.ParameterType switch
         {
             var wanted when wanted == typeof(HttpMessageHandler) => target,
@@ -19,7 +19,7 @@ internal static class OtherClient
         });
         return new((HttpMessageHandler)constructor.Invoke([.. arguments]))
         {
-            BaseAddress = new("http://shop.test/"),
+            BaseAddress = new(address),
             Timeout = Timeout.InfiniteTimeSpan,
         };
     }

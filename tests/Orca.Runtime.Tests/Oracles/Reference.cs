@@ -21,6 +21,8 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public List<Visit> CarriedOver =>
         field ??= [.. Iterations.Where(visit => !visit.IsCut && !IsMeasured(DueOf(visit)) && IsMeasured(visit.Ended))];
 
+    private IEnumerable<Limit> Limits => run.Limits.Where(limit => limit.Scenario == script.Name);
+
     public double Span => LoadTime(0, script.End);
 
     public IEnumerable<(LoadStage Stage, double From, double To)> Stages =>
@@ -79,42 +81,43 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         }
     }
 
-    /// <summary>Returns whether a request has no response, or an error status that the test didn't expect.</summary>
-    public static bool HasFailed(Visit visit, Deed request) => request.Status == 0
-        ? !request.IsCut
-        : request.Status >= 400
-        && !visit.Deeds.TakeWhile(deed => deed != request).Append(request).Any(deed => deed.Act is Get { Handling: Handling.Expect });
+    /// <summary>Returns whether a request has no complete response, or an error status, and the test didn't expect that.</summary>
+    public static bool HasFailed(Visit visit, Deed request) => (request.Status == 0 ? !request.IsCut : request.Status >= 400)
+        && !visit.Deeds.TakeWhile(deed => deed != request).Append(request).Any(deed => deed.Act switch
+        {
+            Get { Handling: Handling.Expect } => request.Status >= 400,
+            Allow { What: "no-response" } => request.Status == 0,
+            Allow { What: "timeout" } => request.HasTimedOut,
+            _ => false,
+        });
 
     /// <summary>Returns the deeds that fail an iteration.</summary>
     public static IEnumerable<Deed> FailuresOf(Visit visit) => visit.Deeds.Where(deed => deed.Act switch
     {
-        Get when deed.Status >= 500 && HasFailed(visit, deed) && !(deed.Status == 503 && IsChecked(visit, deed)) => true,
-        Get { Handling: not Handling.Catch } or Call => deed.Thrown is not null,
+        Get when HasFailed(visit, deed) => true,
+        Get { Handling: not (Handling.Catch or Handling.Forget) } or Call => deed.Thrown is not null,
         _ => deed.HasFailed,
     });
 
-    /// <summary>Returns those that count if it is canceled. Orca sees a server's error, but not what a parallel branch threw.</summary>
+    /// <summary>Returns those that count if it is canceled. Orca sees a failed request, but not what a parallel branch threw.</summary>
     public static IEnumerable<Deed> FailuresBeforeCut(Visit visit) =>
-        FailuresOf(visit).Where(deed => deed.Thrown is null || (deed.Status >= 500 && HasFailed(visit, deed)));
+        FailuresOf(visit).Where(deed => deed.Thrown is null || (deed.Act is Get && HasFailed(visit, deed)));
 
-    /// <summary>Returns whether a branch threw for a status below 500 outside steps, and another's exception was passed on.</summary>
+    /// <summary>Returns whether a branch threw for what it had expected, outside steps, and another's exception was passed on.</summary>
     public static bool IsHidden(Visit visit, Deed failure) =>
-        failure is { Status: > 0 and < 500, Step: null, Thrown: { } thrown } && thrown != visit.Thrown;
+        failure is { Act: Get, Step: null, Thrown: { } thrown } && thrown != visit.Thrown && !HasFailed(visit, failure);
 
     /// <summary>Returns whether an iteration failed after the warm-up.</summary>
     public bool FailedInMeasuredTime(Visit visit) =>
         visit.Thrown is not null ? IsMeasured(visit.Ended) : FailuresOf(visit).Any(deed => IsMeasured(deed.Ended));
 
     /// <summary>Returns whether a threshold counts this very failure.</summary>
-    public bool IsCovered(Visit visit, Deed failure) => run.Limits.Any(limit => limit.Scenario == script.Name && limit.Statistic switch
-    {
-        "errors" when limit.Place is null => true,
-        "errors" or "http.errors" when failure.Act is Get get && limit.Place == $"GET {get.Path}" => HasFailed(visit, failure),
-        "errors" when failure.Thrown is not null => failure.Steps.Any(step => NameOf(step) == limit.Place),
-        "errors" => failure.Act is Get && IsIn(failure, limit.Place),
-        "http.errors" => failure.Act is Get && HasFailed(visit, failure) && IsIn(failure, limit.Place),
-        _ => false,
-    });
+    public bool IsCovered(Visit visit, Deed failure) => Limits.Any(limit => limit is { Statistic: "errors", Place: null })
+        || IsCoveredInPlace(visit, failure);
+
+    /// <summary>Returns whether an iteration ran to its end, and had only failed requests that a limit on their place allows.</summary>
+    public bool HasWorked(Visit visit) =>
+        visit.Thrown is null && FailuresOf(visit).All(deed => deed.Act is Get && IsCoveredInPlace(visit, deed));
 
     /// <summary>
     /// Returns the visits that Orca canceled, or that timed out, after a silence that leaves no doubt. Each comes with its start.
@@ -126,8 +129,8 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
             act => act is Repeat repeat ? repeat.Times * act.WithParts.Count() : act is Get or Call ? 1 : 0);
         return Iterations.Where(visit => visit.IsCut || visit.HasTimedOut)
             .Select(visit =>
-            (Visit: visit, Since: visit.Deeds.SelectMany(deed => (double[])[deed.Began, deed.Ended]).Where(at => at < visit.Ended)
-                .Append(visit.Began).Max()))
+            (Visit: visit, Since: visit.Deeds.SelectMany(deed => (double[])[deed.Began, deed.Line?.Answered ?? deed.Began, deed.Ended])
+                .Where(at => at < visit.Ended).Append(visit.Began).Max()))
             .Where(found => found.Visit.Ended - found.Since > Math.Max(1, 10 * longest) + 0.01)
             .Where(found => !found.Visit.Deeds.Exists(deed => deed.Act is Think && deed.Ended > found.Since));
     }
@@ -141,20 +144,17 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     /// <summary>Returns the sorted times of a step, of an endpoint, or of the iterations, in milliseconds.</summary>
     public List<double> Times(string? place, bool onlyOk = false, bool onlyActive = false)
     {
-        var act = script.AllActs.FirstOrDefault(known => PlaceOf(known) == place);
         var times = place is null
             ? from visit in Finished
-              where !onlyOk || (visit.Thrown is null && !visit.Deeds.Exists(deed => deed.HasFailed || IsRejected(visit, deed)))
+              where !onlyOk || (visit.Thrown is null && !FailuresOf(visit).Any())
               select visit.Ended - DueOf(visit) - (onlyActive ? ThinkTime(visit) : 0)
             : from visit in Iterations
               from deed in visit.Deeds
-              where ReferenceEquals(deed.Act, act) && IsMeasured(deed.Began) && !deed.IsCut
-              where !onlyOk || ((deed.Thrown is null || deed.Status > 0)
-                  && !visit.Deeds.Exists(part => IsRejected(visit, part) && (part == deed || part.Steps.Contains(deed))))
-              select deed.Time - (act is Get ? 0 : ThinkTime(visit, deed));
+              where PlaceOf(deed.Act) == place && IsMeasured(deed.Began) && !deed.IsCut
+              where !onlyOk || ((deed.Thrown is null || deed.Act is Get)
+                  && !visit.Deeds.Exists(part => part.Act is Get && HasFailed(visit, part) && (part == deed || part.Steps.Contains(deed))))
+              select deed.Time - (deed.Act is Get ? 0 : ThinkTime(visit, deed));
         return [.. times.Select(time => 1000 * time).Order()];
-
-        static bool IsRejected(Visit visit, Deed deed) => deed.Status >= 400 && HasFailed(visit, deed);
     }
 
     /// <summary>Returns a statistic of sorted times. A percentile is the first time that has its share at or below it.</summary>
@@ -175,11 +175,13 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         return Visits[before].Kind == VisitKind.Start ? Visits[before] : null;
     }
 
-    // A check passed after the response and none failed, before the user's next request.
-    private static bool IsChecked(Visit visit, Deed request)
+    private bool IsCoveredInPlace(Visit visit, Deed failure) => Limits.Any(limit => limit.Statistic switch
     {
-        var checks = visit.Deeds.SkipWhile(deed => deed != request).Skip(1).Where(deed => deed.Began >= request.Ended)
-            .TakeWhile(deed => deed.Act is not Get).Select(deed => deed.Act).OfType<Check>().ToList();
-        return checks.Count > 0 && checks.TrueForAll(check => check.Passes);
-    }
+        "errors" when limit.Place is null => false,
+        "errors" or "http.errors" when failure.Act is Get get && limit.Place == $"GET {get.Path}" => HasFailed(visit, failure),
+        "errors" when failure.Thrown is not null => failure.Steps.Any(step => NameOf(step) == limit.Place),
+        "errors" => failure.Act is Get && IsIn(failure, limit.Place),
+        "http.errors" => failure.Act is Get && HasFailed(visit, failure) && IsIn(failure, limit.Place),
+        _ => false,
+    });
 }

@@ -5,7 +5,7 @@ using Orca.Results;
 namespace Orca.Tests.Oracles;
 
 /// <summary>Laws between a run and a changed one. They need no reference.</summary>
-internal static class Relations
+internal static partial class Relations
 {
     /// <summary>Gets the relations. Each returns null if it holds, or if it says nothing about a case.</summary>
     public static ImmutableArray<Func<Case, RunReport, Violation?>> All { get; } =

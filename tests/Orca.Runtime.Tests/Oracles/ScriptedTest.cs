@@ -1,10 +1,12 @@
 namespace Orca.Tests.Oracles;
 
 /// <summary>Does what a script says, and writes down what happened. One thread.</summary>
-internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimeProvider clock, DataFeed<int>? feed, List<Visit> visits)
-    : ILoadTest
+internal sealed class ScriptedTest(
+    Script script, SimulatedTarget target, ScriptedClient client, TimeProvider clock, DataFeed<int>? feed, List<Visit> visits) : ILoadTest
 {
     public Script Script => script;
+
+    public ScriptedClient Client => client;
 
     public bool IsTornDown { get; private set; }
 
@@ -130,6 +132,9 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
             case Get get:
                 await GetAsync(get, deed, flow);
                 break;
+            case Allow allow:
+                user.Expect(allow.What);
+                break;
             case Call call:
                 await target.ServeAsync(call.Path, "", null, flow.Token);
                 break;
@@ -179,18 +184,15 @@ internal sealed class ScriptedTest(Script script, SimulatedTarget target, TimePr
             flow.User.Expect("4xx", "5xx");
         }
 
-        var query = flow.Visit.Row is { } row ? $"?row={row}" : "";
+        var query = get.Deadline is not null ? "?hang" : flow.Visit.Row is { } row ? $"?row={row}" : "";
         using var request = new HttpRequestMessage(HttpMethod.Get, get.Path + (flow.Visit.IsLockedOut ? "?wrong" : query));
         if (get.Upgrades)
         {
             request.Headers.Add("Upgrade", "websocket");
         }
 
-        // The timeout of user.Http runs on the machine's clock, and that of its handler on the run's.
-        using var handler = new HttpMessageInvoker(flow.User.HttpHandler, disposeHandler: false);
-        var client = get.Handling == Handling.Forget && flow.User.Http.Timeout.TotalSeconds >= 30 ? flow.User.Http : handler;
         var line = target.Log.Count;
-        var sending = client.SendAsync(request, flow.Token);
+        var sending = client.SendAsync(flow.User, get, request, flow.Token);
         deed.Line = target.Log.ElementAtOrDefault(line);
         var response = await sending;
         deed.Status = (int)response.StatusCode;
@@ -258,7 +260,7 @@ internal sealed class Deed(Act act, Deed? step) : Happening
 
     public Deed? Step => step;
 
-    /// <summary>Gets or sets the status of the response, or 0.</summary>
+    /// <summary>Gets or sets the status of a complete response, or 0.</summary>
     public int Status { get; set; }
 
     /// <summary>Gets or sets the line of a request in the target's log, if it got there.</summary>

@@ -18,12 +18,17 @@ internal static class Shrinker
 
     private static IEnumerable<Case> Smaller(Case run)
     {
+        var hasDeadlines = run.Scripts.SelectMany(script => script.AllActs).Any(act => act is Get { Deadline: not null });
         Case[] plain =
         [
             run with { Drones = Math.Max(1, run.Links.Length) }, run with { WarmUp = 0 }, run with { Grace = 30 },
                 run with { Timeout = 30 },
             run with { Changes = [] }, run with { Target = run.Target with { SetsCookies = false } },
-            run with { Target = new() { Latency = run.Target.Latency } }, run with { Target = run.Target with { Jitter = 0 } },
+            run with { Target = new() { Latency = run.Target.Latency, Hangs = hasDeadlines } },
+            run with { Target = run.Target with { Jitter = 0 } },
+            run with { Client = ClientKind.UserHttp }, run with { IsOnLoopback = false },
+            run with { Target = run.Target with { IsChunked = false } }, run with { Target = run.Target with { BodyTime = 0 } },
+            run with { Target = run.Target with { Breaks = Break.None } }, run with { Target = run.Target with { Failing = "" } },
         ];
         var fewerScripts = run.Scripts.Where(_ => run.Scripts.Length > 1).Select(script => run with
         {

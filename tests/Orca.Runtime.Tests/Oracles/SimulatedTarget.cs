@@ -44,6 +44,18 @@ internal sealed record TargetKind
     /// <summary>Gets the status of a failure; 0 refuses the connection.</summary>
     public int Status { get; init; } = 500;
 
+    /// <summary>Gets where it closes the connection of a request that fails, in place of answering <see cref="Status"/>.</summary>
+    public Break Breaks { get; init; }
+
+    /// <summary>Gets how long after its headers the body of a success ends.</summary>
+    public double BodyTime { get; init; }
+
+    /// <summary>Gets whether a body that is slow or broken has no declared length.</summary>
+    public bool IsChunked { get; init; }
+
+    /// <summary>Gets whether it never answers the query <c>?hang</c>.</summary>
+    public bool Hangs { get; init; }
+
     public bool FailsAtOnce { get; init; }
 
     /// <summary>Gets whether each answer sets a cookie that names its line in the log.</summary>
@@ -65,16 +77,25 @@ internal sealed record TargetKind
     public double DeadTo { get; init; } = 1e6;
 }
 
+internal enum Break
+{
+    None,
+    BeforeHeaders,
+    InBody,
+}
+
 /// <summary>A line in the log of a target.</summary>
 internal sealed record Served(string Path, string Query, double Arrived, int Status)
 {
-    /// <summary>Gets or sets when the answer left; null if nobody waited for it that long.</summary>
+    /// <summary>Gets or sets when the headers left; null if nobody waited for it that long.</summary>
     public double? Answered { get; set; }
 
     /// <summary>Gets or sets the cookie that came with the request.</summary>
     public string? Cookie { get; set; }
 
     public string? SetCookie { get; set; }
+
+    public Break Break { get; init; }
 }
 
 /// <summary>A server in memory that keeps a log. Without a start, its time begins with the first request.</summary>
@@ -109,10 +130,12 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
             await _shared.ServeAsync().WaitAsync(ct);
         }
 
-        var due = new TaskCompletionSource();
-        using var timer = clock.CreateTimer(_ => due.TrySetResult(), null, TimeSpan.FromSeconds(wait), Timeout.InfiniteTimeSpan);
-        using var canceling = ct.Register(() => due.TrySetCanceled(ct));
-        await due.Task;
+        await WaitAsync(kind.Hangs && query == "?hang" ? 1e6 : wait, ct);
+        if (served.Break == Break.BeforeHeaders)
+        {
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, "An error occurred while sending the request.", Ended());
+        }
+
         if (served.Status == 0)
         {
             throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused");
@@ -132,7 +155,7 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         var served = await ServeAsync(request.RequestUri!.AbsolutePath, request.RequestUri.Query, Header("Cookie"), ct);
         var response = served.Status == 200 && Header("Upgrade") is not null
             ? Switch(Header("Sec-WebSocket-Key"), served.Query)
-            : new((HttpStatusCode)served.Status) { Content = new ByteArrayContent([]) };
+            : new((HttpStatusCode)served.Status) { Content = CreateBody(served) };
         if (served.SetCookie is not null)
         {
             response.Headers.Add("Set-Cookie", served.SetCookie);
@@ -142,6 +165,24 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
 
         string? Header(string name) => request.Headers.NonValidated.TryGetValues(name, out var found) ? found.ToString() : null;
     }
+
+    private static HttpIOException Ended() => new(HttpRequestError.ResponseEnded, "The response ended prematurely.");
+
+    // A canceled delay would continue on the thread pool.
+    private async Task WaitAsync(double seconds, CancellationToken ct)
+    {
+        var due = new TaskCompletionSource();
+        using var timer = clock.CreateTimer(_ => due.TrySetResult(), null, TimeSpan.FromSeconds(seconds), Timeout.InfiniteTimeSpan);
+        using var canceling = ct.Register(() => due.TrySetCanceled(ct));
+        await due.Task;
+    }
+
+    private HttpContent CreateBody(Served served) => served.Status == 200 && (kind.BodyTime > 0 || served.Break == Break.InBody)
+        ? new StreamContent(new Body(ct => WaitAsync(Math.Max(0.01, kind.BodyTime), ct), served.Break == Break.InBody))
+        {
+            Headers = { ContentLength = kind.IsChunked ? null : 2 },
+        }
+        : new ByteArrayContent([]);
 
     private HttpResponseMessage Switch(string? key, string query)
     {
@@ -160,7 +201,9 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         lock (Log)
         {
             var now = Now;
-            Log.Add(new(path, query, now, StatusOf(path, query, now)) { SetCookie = kind.SetsCookies ? $"line={Log.Count}" : null });
+            var (status, cookie) = (StatusOf(path, query, now), kind.SetsCookies ? $"line={Log.Count}" : null);
+            var broken = status == kind.Status ? kind.Breaks : Break.None;
+            Log.Add(new(path, query, now, broken == Break.None ? status : 200) { SetCookie = cookie, Break = broken });
             if (Log[^1].Status == 0 || (kind.FailsAtOnce && Log[^1].Status != 200))
             {
                 return (Log[^1], 0.01);
@@ -246,6 +289,47 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
 
             ended.ForEach(done => done.SetResult());
         }
+    }
+
+    // Its first byte comes with the headers. After a wait, the second one follows, or the connection closes.
+    private sealed class Body(Func<CancellationToken, Task> wait, bool breaks) : Stream
+    {
+        private int _sent;
+
+        public override bool CanRead => true;
+
+        public override bool CanSeek => false;
+
+        public override bool CanWrite => false;
+
+        public override long Length => throw new NotSupportedException();
+
+        public override long Position { get => _sent; set => throw new NotSupportedException(); }
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default)
+        {
+            if (buffer.IsEmpty || _sent == 2)
+            {
+                return 0;
+            }
+
+            await (_sent == 1 ? wait(ct) : Task.CompletedTask);
+            buffer.Span[0] = _sent++ == 1 && breaks ? throw Ended() : (byte)'x';
+            return 1;
+        }
+
+        public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken ct) =>
+            ReadAsync(buffer.AsMemory(offset, count), ct).AsTask();
+
+        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+        public override void SetLength(long value) => throw new NotSupportedException();
+
+        public override void Flush() => throw new NotSupportedException();
     }
 
     private sealed class Duplex(Stream socket) : StreamContent(Stream.Null)
