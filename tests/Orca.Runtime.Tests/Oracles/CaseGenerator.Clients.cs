@@ -26,9 +26,8 @@ internal sealed partial class CaseGenerator
         run = isKeyRevoked ? run with { Target = new() { Failing = "*", Status = 401, Hangs = run.Target.Hangs } } : run;
         var allowed = Any("timeout", "no-response");
         var mayMiss = run.Target is { Hangs: true } or { Status: 0 } or { Breaks: not Break.None } or { FrozenFrom: < 1e6 };
-        return Chance(mayMiss ? 0.25 : 0.03) && Environment.GetEnvironmentVariable("ORCA_OLD") is null
-            ? run.With(script => script with { Acts = [new Allow(allowed), .. script.Acts] })
-            : run;
+        run = Chance(mayMiss ? 0.25 : 0.03) ? run.With(script => script with { Acts = [new Allow(allowed), .. script.Acts] }) : run;
+        return Chance(0.1) ? WithLateFailure(run) : run;
 
         // An SDK neither throws for a status nor for a missing response.
         static Act[] ReturnErrors(Get get) =>
@@ -67,6 +66,18 @@ internal sealed partial class CaseGenerator
         {
             Target = run.Target with { Hangs = true },
         };
+    }
+
+    // A request that nobody awaits fails after its step or its iteration has ended.
+    private Case WithLateFailure(Case run)
+    {
+        var last = run.Scripts[0].AllActs.OfType<Get>().LastOrDefault();
+        var beacon = new Get("/beacon", Handling.Forget) { Deadline = Any<double?>(null, null, 0.27, 1.31) };
+        var target = beacon.Deadline is not null ? run.Target with { Hangs = true }
+            : run.Target.Failing == "*" ? run.Target
+            : run.Target with { Failing = $"{run.Target.Failing} {beacon.Path}" };
+        return run.With(script => script with { Acts = Change(script.Acts, get => ReferenceEquals(get, last) ? [get, beacon] : [get]) })
+            with { Target = target };
     }
 
     private static ImmutableArray<Act> Change(ImmutableArray<Act> acts, Func<Get, Act[]> change) =>

@@ -135,8 +135,7 @@ public sealed class ClientExampleTests
         {
             Limits = limit is null ? [] : [new("shop", null, "http.errors", limit)],
         };
-        OracleRun? run = null;
-        run = new(shop) { Tests = (_, _) => new BackgroundSender(OtherClient.Of(run!.Target)) };
+        var run = BackgroundSender.Create(shop);
 
         var report = run.Run();
 
@@ -185,7 +184,7 @@ public sealed class ClientExampleTests
     private static OracleRun CallTwoHosts(TargetKind target)
     {
         OracleRun? run = null;
-        return run = new(Shop(ClientKind.Own, target)) { Tests = (_, _) => Create(OtherClient.Of(run!.Target)) };
+        return run = new(Shop(ClientKind.Own, target)) { Mask = new([]), Tests = (_, _) => Create(OtherClient.Of(run!.Target)) };
 
         static FakeLoadTest Create(HttpClient client)
         {
@@ -213,33 +212,4 @@ public sealed class ClientExampleTests
         new([new("shop", [Twenty], [.. acts])], target) { Client = kind };
 
     private static RunReport Run(Case run) => new OracleRun(run).Run();
-
-    /// <summary>Starts one sender on first use. Each iteration waits until that has sent its message.</summary>
-    private sealed class BackgroundSender(HttpClient client) : ILoadTest
-    {
-        private TaskCompletionSource<TaskCompletionSource>? _next;
-
-        public async ValueTask RunAsync(VirtualUser user, CancellationToken ct)
-        {
-            if (_next is null)
-            {
-                _ = SendAllAsync();
-            }
-
-            var sent = new TaskCompletionSource();
-            _next!.SetResult(sent);
-            await sent.Task;
-        }
-
-        private async Task SendAllAsync()
-        {
-            while (true)
-            {
-                _next = new();
-                var sent = await _next.Task;
-                using var response = await client.GetAsync("/messages", CancellationToken.None);
-                sent.SetResult();
-            }
-        }
-    }
 }

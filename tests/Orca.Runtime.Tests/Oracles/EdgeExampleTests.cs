@@ -40,7 +40,7 @@ public sealed class EdgeExampleTests
     [InlineData(nameof(Identity.ReadsId), CookieMode.PerIteration, 0)]
     public void Cookies_UnderARate_StayOnlyIfTheTestOrPlanKnowsItsUsers(string identity, CookieMode? mode, int sent)
     {
-        var shop = Shop(Five, new() { SetsCookies = true }, Home, Beacon);
+        var shop = Shop(Five, new() { SetsCookies = true }, Home, Beacon).With(script => script with { MaxUsers = 1 });
         var run = new OracleRun(shop.With(script => script with { Identity = Enum.Parse<Identity>(identity), Cookies = mode }));
 
         Assert.True(PlanFile.ReadAnnounced(PlanFile.Write(run.Plan with { Package = Simulation.DrivenSwarm.Plan(1).Package }))
@@ -119,13 +119,17 @@ public sealed class EdgeExampleTests
     }
 
     [Fact]
-    public void Stuck_UsersThinkBesideALongPollWhenTheGraceEnds_Passes()
+    public void Stuck_UsersThinkBesideALongPollWhenTheGraceEnds_PassesIfItsTimeoutIsExpected()
     {
         var target = new TargetKind { Latency = 0.04, SlowPath = Beacon.Path, OutlierEvery = 1, Outlier = 25 };
 
-        var report = Run(Shop(Load.Users(5).For(seconds: 13), target, Home, Beacon, new Think(4, 4)) with { Grace = 2, Timeout = 100 });
+        var run = Shop(Load.Users(5).For(seconds: 13), target, Home, Beacon, new Think(4, 4)) with { Grace = 2, Timeout = 100 };
 
-        Assert.Equal((Verdict.Passed, 0), (report.Verdict, report.Totals.Stuck));
+        var (report, expected) = (Run(run), Run(run.With(script => script with { Acts = [new Allow("timeout"), .. script.Acts] })));
+
+        Assert.Equal((Verdict.Failed, 0), (report.Verdict, report.Totals.Stuck));
+        Assert.Contains("Expect(\"timeout\")", $"{report.Sentence}", StringComparison.Ordinal);
+        Assert.Equal((Verdict.Passed, 0), (expected.Verdict, expected.Totals.Stuck));
     }
 
     private static Case Shop(LoadStage load, TargetKind target, params Act[] acts) => new([new("shop", [load], [.. acts])], target);

@@ -266,15 +266,16 @@ public sealed class ExampleTests
     }
 
     [Fact]
-    public void Sentence_PassesWithABacklogAndFailedRequests_KeepsTheAdviceBesideTheRequests()
+    public void Sentence_BacklogAndRejectedRequests_FailsForTheRequestsAndNamesTheBacklog()
     {
         var target = Queue with { Failing = "*", Status = 404, FailsEvery = 10 };
 
         var report = Run(Shop(Twenty, target, new Get("/page", Handling.Ignore)) with { Grace = 30 });
 
-        Assert.Equal((Verdict.Passed, null), (report.Verdict, report.Sentence.Advice));
-        Assert.StartsWith("The target finished ", report.Sentence.Text, StringComparison.Ordinal);
-        Assert.Contains("returned 404. If the test expects this status", report.Sentence.Effect, StringComparison.Ordinal);
+        Assert.Equal((Verdict.Failed, 20), (report.Verdict, report.Totals.Failed));
+        Assert.Contains("The target finished ", $"{report.Sentence}", StringComparison.Ordinal);
+        Assert.Contains("GET /page returned 404", $"{report.Sentence}", StringComparison.Ordinal);
+        Assert.Contains("user.Expect(404)", report.Sentence.Advice, StringComparison.Ordinal);
     }
 
     [Fact]

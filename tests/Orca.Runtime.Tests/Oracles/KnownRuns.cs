@@ -71,12 +71,11 @@ internal static class KnownRuns
         ]
         select truth with { Statistic = $"{scope} {truth.Statistic}" };
 
-    // The slow body is in none of these times.
     private static IEnumerable<Truth> ListOfOtherClient() =>
         from truth in (Truth[])
         [
-            .. Times("", Waits), .. Times("ok.", Ok), .. Times("http.", Waits), .. Times("http.ok.", Ok),
-            .. Times("http.firstByte.", Waits),
+            .. Times("", Waits, plus: BodyMs), .. Times("ok.", Ok, plus: BodyMs),
+            .. Times("http.", Waits, plus: BodyMs), .. Times("http.ok.", Ok, plus: BodyMs), .. Times("http.firstByte.", Waits),
             .. Amount("http.", 100), .. Amount("", 100), .. Amount("ok.", 70), .. Amount("failed.", 30),
             .. Share("http.errors", 30, of: 100), .. Share("errors", 30, of: 100),
         ]

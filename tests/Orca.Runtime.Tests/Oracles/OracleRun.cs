@@ -57,6 +57,9 @@ internal sealed class OracleRun
     /// <summary>Gets whether the other drones run the fixed iterations that a stopped one hasn't begun.</summary>
     public bool HandsOverIterations { get; init; }
 
+    /// <summary>Gets what hides secrets in the drones' texts, or null.</summary>
+    public SecretMask? Mask { get; init; }
+
     /// <summary>Gets how far each drone's clock is said to be off.</summary>
     public TimeSpan ClockError { get; init; }
 
@@ -252,7 +255,7 @@ internal sealed class OracleRun
     {
         var state = ImmutableDictionary<string, string>.Empty;
         plan = FewUsers.Apply(plan, FewUsers.Find(plan, new string?[Case.Drones], state));
-        var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)]);
+        var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)], Mask is null ? null : Mask.Hide);
         var probeDelay = Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.NoCpu, HasCongestionClock: true } full ? full.Delay : 0;
         var dispatcher = new DrivenDispatcher(_time) { HasOneThread = true, ProbeDelay = TimeSpan.FromSeconds(probeDelay) };
         Cpus.AddRange(RequestCost is { } cost ? [new(dispatcher, Target, _time, cost) { Blocks = Blocks }] : []);

@@ -55,13 +55,13 @@ public sealed class OracleTests
         var file = Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "switches.tsv");
         var switches = File.ReadLines(file).Select(line => line.Split('\t')).ToList();
 
-        Assert.Equal(Enumerable.Range(0, 22).Concat([25, 26]).Select(law => $"{law}"), switches.Select(fields => fields[0]).Distinct());
+        Assert.Equal(Enumerable.Range(0, 22).Concat([25, 26, 28]).Select(law => $"{law}"), switches.Select(fields => fields[0]).Distinct());
         Assert.All(switches, fields => Assert.Equal(2, File.ReadAllText(Repository.PathOf(fields[1])).Split(fields[2]).Length));
     }
 
     internal static Case Draw(int seed) => CaseGenerator.WithClient(DrawWithoutClient(seed));
 
-    internal static Case DrawWithoutClient(int seed) => (seed % 7) switch
+    private static Case DrawWithoutClient(int seed) => (seed % 7) switch
     {
         3 => new HostsGenerator(seed).Draw(),
         6 when seed % 5 != 0 => new HostsGenerator(seed).DrawTwoTroubles(),

@@ -7,8 +7,7 @@ namespace Orca.Tests.Oracles;
 internal static partial class Relations
 {
     // A client of its own has its own connections, and words its own exceptions.
-    private static readonly string[] OfTheClient =
-        ["connections", "connecting", "waited", "sample", "example", .. (Environment.GetEnvironmentVariable("ORCA_IGNORE") ?? "").Split(',')];
+    private static readonly string[] OfTheClient = ["connections", "sample", "example"];
 
     /// <summary>Runs a case with the other kinds of client, and returns the first difference that each makes.</summary>
     public static IEnumerable<Violation> OtherClients(Case run, RunReport report)
@@ -33,7 +32,9 @@ internal static partial class Relations
 
     private static JsonObject ListFigures(RunReport report)
     {
-        var json = JsonNode.Parse(RunReportJson.Write(report with { Intervals = [] }))!;
+        // The slowest requests have the name of loopback that they were sent to.
+        var text = RunReportJson.Write(report with { Intervals = [] });
+        var json = JsonNode.Parse(text.Replace("\"http://localhost:5000/", "\"/", StringComparison.Ordinal))!;
         return new()
         {
             ["scenarios"] = json["scenarios"]!.DeepClone(),

@@ -27,7 +27,9 @@ public sealed class RulesInHistoryTests
     {
         ["StuckUsers"] = ("stuck-users", isBad => Run(Shop with { Grace = 3 }, isBad, new() { OutlierEvery = 10, Outlier = 100 })),
         ["IterationsFailed"] = ("iterations-failed", isBad => Run(Shop, isBad, new() { Failing = "*", FailsEvery = 5 })),
-        ["RequestsRejected"] = ("requests-failed", isBad => Run(Shop, isBad, new() { Failing = "*", Status = 404 })),
+        ["StraysFailed"] = ("requests-failed", isBad =>
+            BackgroundSender.Create(Shop with { Target = new() { Failing = isBad ? "*" : "", FailsEvery = 5 } }).Run()),
+        ["SentToLogin"] = ("login-ignored", isBad => Run(Shop, isBad, new() { WantsLogin = true })),
         ["StartsFailed"] = ("starts-failed", isBad => Run(Shop.With(
             script => script with { Load = [Load.Users(4).For(seconds: 2)], Pace = 1, LogsIn = true, LockedOutEvery = isBad ? 2 : 0 }))),
         ["MessagesStopped"] = ("messages-stopped", isBad => new SimulatedRoom(1) { SilentFrom = isBad ? 4 : 1e6 }.Run().Report),

@@ -43,11 +43,11 @@ public sealed class ScopeExampleTests
     }
 
     [Fact]
-    public void Disposal_GetsAnErrorStatus_FailsItsRequestButNoIteration()
+    public void Disposal_GetsAnErrorStatus_FailsTheRunButNoIteration()
     {
         var report = Run(Twenty, (user, _) => user.Http.GetAsync("/release"));
 
-        Assert.Equal((20, 0, true), (report.Totals.Ok, report.Totals.Failed, report.Sentence.IsWarning));
+        Assert.Equal((Verdict.Failed, 20, 0), (report.Verdict, report.Totals.Ok, report.Totals.Failed));
         Assert.Equal(20, report.Scenarios[0].Measured.Endpoints.Sum(endpoint => endpoint.Http.Failed));
     }
 

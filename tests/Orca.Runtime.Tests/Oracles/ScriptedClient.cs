@@ -40,12 +40,15 @@ internal sealed class ScriptedClient(Case run, HttpMessageHandler network, TimeP
             _ => mayUseHttp ? null : On(user.HttpHandler),
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        var sending = (onHandler ?? (run.Client == ClientKind.Own ? Own : user.Http)).SendAsync(request, limit.Token);
-        var timeout = TimeSpan.FromSeconds(Math.Min(get.Deadline ?? run.Timeout, run.Timeout));
+
+        // Orca's handler has a timeout of its own, which also covers a short body.
+        var timeout = onHandler is not null && get.Deadline is null && !run.Target.IsChunked
+            ? Timeout.InfiniteTimeSpan
+            : TimeSpan.FromSeconds(Math.Min(get.Deadline ?? run.Timeout, run.Timeout));
         using var timer = clock.CreateTimer(_ => limit.Cancel(), null, timeout, Timeout.InfiniteTimeSpan);
         try
         {
-            return await sending;
+            return await (onHandler ?? (run.Client == ClientKind.Own ? Own : user.Http)).SendAsync(request, limit.Token);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !ct.IsCancellationRequested)
         {

@@ -56,6 +56,9 @@ internal sealed record TargetKind
     /// <summary>Gets whether it never answers the query <c>?hang</c>.</summary>
     public bool Hangs { get; init; }
 
+    /// <summary>Gets whether it redirects all requests to its login page.</summary>
+    public bool WantsLogin { get; init; }
+
     public bool FailsAtOnce { get; init; }
 
     /// <summary>Gets whether each answer sets a cookie that names its line in the log.</summary>
@@ -156,6 +159,7 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         var response = served.Status == 200 && Header("Upgrade") is not null
             ? Switch(Header("Sec-WebSocket-Key"), served.Query)
             : new((HttpStatusCode)served.Status) { Content = CreateBody(served) };
+        response.Headers.Location = served.Status == 302 ? new("/login", UriKind.Relative) : null;
         if (served.SetCookie is not null)
         {
             response.Headers.Add("Set-Cookie", served.SetCookie);
@@ -224,6 +228,11 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         if (query == "?wrong")
         {
             return 401;
+        }
+
+        if (kind.WantsLogin && path != "/login")
+        {
+            return 302;
         }
 
         var call = _calls[path] = _calls.GetValueOrDefault(path) + 1;

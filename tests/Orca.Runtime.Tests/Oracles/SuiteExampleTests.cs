@@ -186,7 +186,10 @@ public sealed class SuiteExampleTests
         Assert.True(PlanFile.Read([new("plan", PlanFile.Write(perUser))], new()).TryGet(out var read, out _));
 
         Assert.Equal(Load.Users(2, iterations: 5), read.Scenarios[0].Load.Single());
-        Assert.All([perUser, new OracleRun(timed).Plan], plan => Assert.Contains("needs Orca 2.7", ProtocolLevel.ExplainRefusal(2, plan)));
+        Assert.All([perUser, new OracleRun(timed).Plan], plan => Assert.Contains("needs Orca 2.7", ExplainRefusal(plan)));
+
+        static string? ExplainRefusal(RunPlan plan) => ProtocolLevel.ExplainRefusal(
+            2, plan with { Scenarios = [.. plan.Scenarios.Select(one => one with { Http = one.Http with { TlsResumption = true } })] });
     }
 
     [Theory]
