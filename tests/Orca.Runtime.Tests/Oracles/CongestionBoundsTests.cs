@@ -263,7 +263,7 @@ public sealed class CongestionBoundsTests
         Case plan = new([new("work", [Load.Rate(55).For(seconds: 24)], [])], Rejecting)
         {
             WarmUp = 4,
-            Limits = [new("work", "call", "ok.count", $">= {limit}")],
+            Limits = [new("work", "call", "ok.count", $">= {limit}"), new("work", null, "http.errors", "< 50%")],
         };
 
         var report = CpuScript.Run(plan, CpuCase.Cost, (_, user) => CpuScript.GetAsync(user));

@@ -282,9 +282,6 @@ public sealed class CpuOracleTests
         // Users that begin at once can break a limit by waiting for each other, and with a pace they stay together.
         var hasWaves = drawn.WarmUp == 0 || (drawn.Pacing is Pacing.Pace or Pacing.PaceInCode && report.Thresholds.Any(one => !one.Passed));
 
-        // Only the requests that the drones get to count, so most of them can be the first ones.
-        var mayFail = isTooSlow || run.RejectedShare > 0.5;
-
         // A short grace period can end during think time. The plan is then the cause.
         var cutsThinking = drawn.Grace < 3 && report.Reasons is [{ AdviceCode: "raise-grace" }, ..];
         var namesCause = cutsThinking || report.Reasons is [{ Cause: InvalidCause.Generator }, ..];
@@ -294,7 +291,7 @@ public sealed class CpuOracleTests
         var due = drawn.AskedRate * (drawn.Pacing == Pacing.Think ? 2 / (2 + drawn.Latency + CpuCase.Cost) : 1);
         (bool Holds, string Fault)[] laws =
         [
-            (mayFail || report.Verdict != Verdict.Failed, "A healthy target fails"),
+            (isTooSlow || report.Verdict != Verdict.Failed, "A healthy target fails"),
             (report.Verdict != Verdict.Passed || run.LoggedRate >= 0.85 * due, "A run passes without its load"),
             (report.Verdict != Verdict.Invalid || namesCause, "The generator isn't named"),
             (!isTooSlow || report.Verdict != Verdict.Passed, "A slow target passes"),

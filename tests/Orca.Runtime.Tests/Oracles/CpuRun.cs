@@ -32,7 +32,7 @@ internal sealed record CpuCase(Pacing Pacing, double Demand)
 
     public double Latency { get; init; } = 0.003;
 
-    /// <summary>Gets the share of the run, from its start, in which the target answers 429.</summary>
+    /// <summary>Gets the share of the run, from its start, in which the target answers 429. A threshold allows that.</summary>
     public double Rejecting { get; init; }
 
     /// <summary>Gets for how long one piece of work takes the CPU of the first drone, five seconds after the start.</summary>
@@ -132,7 +132,7 @@ internal sealed class CpuRun : ILoadTest
             WarmUp = drawn.WarmUp,
             Grace = drawn.Grace,
             Timeout = drawn.Timeout,
-            Limits = [.. drawn.Limits],
+            Limits = drawn.Rejecting > 0 ? [.. drawn.Limits, new("work", null, "http.errors", "<= 100%")] : [.. drawn.Limits],
         };
         _run = new(whole) { Tests = (_, time) => With(time), RequestCost = drawn.InRequest * CpuCase.Cost, Blocks = drawn.Blocks };
         Report = _run.Run();
@@ -145,10 +145,6 @@ internal sealed class CpuRun : ILoadTest
     /// <summary>Gets the rate of the requests that the target logged in the measured time.</summary>
     public double LoggedRate =>
         _run.Target.Log.Count(served => served.Arrived >= Case.WarmUp && served.Arrived < Case.Seconds) / (Case.Seconds - Case.WarmUp);
-
-    /// <summary>Gets the share of the requests after the warm-up that the target rejected.</summary>
-    public double RejectedShare => _run.Target.Log.Where(served => served.Arrived >= Case.WarmUp)
-        .Select(served => served.Status == 429 ? 1 : 0).DefaultIfEmpty().Average();
 
     public async ValueTask RunAsync(VirtualUser user, CancellationToken ct)
     {

@@ -145,7 +145,8 @@ public sealed class HostsExampleTests
     [Fact]
     public void Table_MoreRequestsFailThanIterations_ShowsTheFailedRequests()
     {
-        var run = Shop(Near, Near).With(script => script with { Acts = [new Get("/home", Handling.Ignore), new Get("/pay", Handling.Ignore)] });
+        var run = Shop(Near, Near)
+            .With(script => script with { Acts = [new Get("/home", Handling.Ignore), new Get("/pay", Handling.Ignore)] });
 
         var table = DroneTables.Times(Run(run with { Target = new() { Failing = "*", Status = 401 } })).Select(ShownIn.Console);
 

@@ -255,7 +255,7 @@ internal sealed class OracleRun
     {
         var state = ImmutableDictionary<string, string>.Empty;
         plan = FewUsers.Apply(plan, FewUsers.Find(plan, new string?[Case.Drones], state));
-        var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(scenario => scenario.Name)], Mask is null ? null : Mask.Hide);
+        var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(one => one.Name)], Mask is null ? null : Mask.Hide);
         var probeDelay = Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.NoCpu, HasCongestionClock: true } full ? full.Delay : 0;
         var dispatcher = new DrivenDispatcher(_time) { HasOneThread = true, ProbeDelay = TimeSpan.FromSeconds(probeDelay) };
         Cpus.AddRange(RequestCost is { } cost ? [new(dispatcher, Target, _time, cost) { Blocks = Blocks }] : []);

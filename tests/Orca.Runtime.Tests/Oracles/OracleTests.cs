@@ -55,7 +55,8 @@ public sealed class OracleTests
         var file = Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "switches.tsv");
         var switches = File.ReadLines(file).Select(line => line.Split('\t')).ToList();
 
-        Assert.Equal(Enumerable.Range(0, 22).Concat([25, 26, 28]).Select(law => $"{law}"), switches.Select(fields => fields[0]).Distinct());
+        Assert.Equal(
+            Enumerable.Range(0, 22).Concat([25, 26, 28]).Select(law => $"{law}"), switches.Select(fields => fields[0]).Distinct());
         Assert.All(switches, fields => Assert.Equal(2, File.ReadAllText(Repository.PathOf(fields[1])).Split(fields[2]).Length));
     }
 
@@ -68,7 +69,7 @@ public sealed class OracleTests
         _ => new CaseGenerator(seed).Draw(),
     };
 
-    internal static List<Violation> Check(Case drawn, int seed)
+    private static List<Violation> Check(Case drawn, int seed)
     {
         try
         {

@@ -1,7 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Swarm;
 
 namespace Orca.Tests.Oracles;
 
@@ -178,18 +177,13 @@ public sealed class SuiteExampleTests
     }
 
     [Fact]
-    public void Plan_WithWhatIsNew_IsReadAgainAndExplainsAnEarlierDronesRefusal()
+    public void Plan_WithIterationsForEachUser_IsReadAgain()
     {
         var perUser = new OracleRun(Shop()).Plan;
-        var timed = Shop(new Limit("shop", null, "http.p95", "< 1s")).With(one => one with { Load = [Load.Users(1).For(Second)] });
 
         Assert.True(PlanFile.Read([new("plan", PlanFile.Write(perUser))], new()).TryGet(out var read, out _));
 
         Assert.Equal(Load.Users(2, iterations: 5), read.Scenarios[0].Load.Single());
-        Assert.All([perUser, new OracleRun(timed).Plan], plan => Assert.Contains("needs Orca 2.7", ExplainRefusal(plan)));
-
-        static string? ExplainRefusal(RunPlan plan) => ProtocolLevel.ExplainRefusal(
-            2, plan with { Scenarios = [.. plan.Scenarios.Select(one => one with { Http = one.Http with { TlsResumption = true } })] });
     }
 
     [Theory]

@@ -35,9 +35,8 @@ public sealed class TokenOracleTests
         Assert.Equal(valid.Count(request => request.Status == 401), refused);
 
         // A limit fails if it is broken whatever the lapsed requests would have got. The default of 1% leaves out those that fail.
-        var failed = valid.Count(request => request.Status >= (throws || statistic == "http.errors" ? 400 : 500));
-        var wereMostRejected = 2 * valid.Count(request => request.Status is 401 or 404) > provider.Served.Count;
-        var isBroken = wereMostRejected || 100 * failed > percent * (statistic is null && throws ? valid : provider.Served).Count;
+        var failed = valid.Count(request => request.Status >= 400);
+        var isBroken = 100 * failed > percent * (statistic is null ? valid : provider.Served).Count;
         var otherwise = lapsed > 0 ? Verdict.Invalid : Verdict.Passed;
         var log = string.Join(", ", valid.CountBy(request => request.Status));
         Assert.True(
