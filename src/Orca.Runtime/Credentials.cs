@@ -13,7 +13,8 @@ internal static partial class Credentials
     // How the name of a credential ends. "accessToken" is one, and "tokenType" isn't.
     private const string Name =
         "(pass(word|wd|phrase)|pwd|secret|token|credentials?|signature|authorization|authentication|x-session|cookie|jwt|[cx]srf|sess(ion)?[-_]?id"
-        + "|(api|auth|master|application|access|account|private|secret|signing|subscription|functions)[-_ ]?key|client_assertion|(?<![a-z])(pass|pw|auth|sig|otp))"
+        + "|(api|auth|master|application|access|account|private|secret|signing|subscription|functions|encryption|customer)[-_ ]?key"
+        + "|client_assertion|(?<![a-z])(pass|pw|auth|sig|otp))"
         + @"(\d|[-_]?confirm(ation)?)?(\]|%5D)?";
 
     private const string NoSwitch = @"(?!(true|false|null)\b)";

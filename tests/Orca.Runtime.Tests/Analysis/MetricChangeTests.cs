@@ -96,6 +96,18 @@ public sealed class MetricChangeTests
     public void FindByCause_CountsAreIncompleteAtTheChange_WidensItsRange() =>
         Assert.Equal("pay 7-12", Find(run => [Step("pay").Add("queries", run < 10 ? 1 : 5, isUncertain: run is >= 8 and < 12)]));
 
+    [Theory]
+    [InlineData("POST telemetry.test/events (other clients)", true)]
+    [InlineData("POST /events (other clients)", false)]
+    [InlineData("POST telemetry.test/events", false)]
+    public void FindByCause_EndpointBeginsToFail_OnlyWarnsForAnotherClientsOtherHost(string name, bool isWarning)
+    {
+        var runs = Enumerable.Range(0, 20)
+            .Select(run => (List<FinalFigures>)[new FinalFigures(SubjectKind.Endpoint, name, "shop").AddCounts(100, run < 10 ? 0 : 100, 1)]);
+
+        Assert.Equal(isWarning, Assert.Single(MetricChange.FindByCause([.. runs]))[0].IsWarning);
+    }
+
     private static FinalFigures Step(string name) => new(SubjectKind.Step, name, "shop");
 
     private static string Find(Func<int, List<FinalFigures>> create) => string.Join(

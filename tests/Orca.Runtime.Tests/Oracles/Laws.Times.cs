@@ -59,7 +59,8 @@ internal sealed partial class Laws
         var mayThinkDuringRequest = script.Forgets && (act is InStep || prefix == "active.");
         var hasStartsAsIterations = place is null && script.IsOpen && !AllStarted && script.LogsIn;
         var wasGivenUp = act is Get { Handling: Handling.Forget }
-            && _reference.Deeds.Exists(deed => ReferenceEquals(deed.Act, act) && (deed.IsCut || deed.Ended > script.End + _case.Grace));
+            && _reference.Deeds.Exists(deed => ReferenceEquals(deed.Act, act)
+                && (deed.IsCut || deed.Ended > script.End + _case.Grace || TimesOutAtStop(deed)));
         return mayThinkDuringRequest || hasStartsAsIterations || wasGivenUp || (prefix == "ok." && script.Forgets)
             ? null
             : _reference.Times(place, onlyOk: prefix == "ok.", onlyActive: prefix == "active.");

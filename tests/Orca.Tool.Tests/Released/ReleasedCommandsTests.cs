@@ -13,6 +13,9 @@ namespace Orca.Tests.Released;
 /// <remarks>These tests see only what a shell sees, whatever parses the arguments.</remarks>
 public sealed class ReleasedCommandsTests : IDisposable
 {
+    // The step of the changelog for a test that checks an error status.
+    private const string Expect404 = "--set http.expect=404";
+
     private const string Version = "1.8.0";
 
     // Ends a command before it does anything. It comes last, so that a parser finds any other fault first.
@@ -64,11 +67,11 @@ public sealed class ReleasedCommandsTests : IDisposable
 
     [Fact]
     [Trait("Duration", "Slow")]
-    public async Task Tool_PackageThatChecksFor404_Passes()
+    public async Task Tool_PackageThatChecksFor404_PassesAfterItsUpgradeStep()
     {
         await using var target = await StartTargetAsync();
 
-        var line = $"run load@{Version} -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 -o out --quiet";
+        var line = $"run load@{Version} -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 {Expect404} -o out --quiet";
         Succeeded(await OrcaProcess.RunAsync(_folder.Path, line.Split(' ')));
 
         AssertReport(iterations: 20);
@@ -81,7 +84,7 @@ public sealed class ReleasedCommandsTests : IDisposable
         await using var target = await StartTargetAsync();
         _folder.Write("load.cs", "");
 
-        var ended = await RunToolAsync($"run load -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 -o out --quiet");
+        var ended = await RunToolAsync($"run load -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 {Expect404} -o out --quiet");
 
         Succeeded(ended);
         Assert.Contains("Write 'load.cs' for the file", ended.Error);
@@ -111,9 +114,9 @@ public sealed class ReleasedCommandsTests : IDisposable
             File.Copy(library, _folder.At("program", "lib", "net10.0", Path.GetFileName(library)));
         }
 
-        Assert.DoesNotContain("scenario / step", Succeeded(await RunProgramAsync($"--target {address} --visits=6 --drones 2 --set seed=7 --out out --quiet")));
+        Assert.DoesNotContain("scenario / step", Succeeded(await RunProgramAsync($"--target {address} --visits=6 --drones 2 --set seed=7 {Expect404} --out out --quiet")));
         AssertReport(iterations: 6);
-        Assert.Contains("home", Succeeded(await RunProgramAsync($"--target={address} --once")));
+        Assert.Contains("home", Succeeded(await RunProgramAsync($"--target={address} --once {Expect404}")));
         Assert.Contains("--visits", Succeeded(await RunProgramAsync("--help")));
 
         // With --write-plan, the program neither connects to Redis nor opens a browser.

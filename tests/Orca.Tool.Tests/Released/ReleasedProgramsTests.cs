@@ -53,7 +53,11 @@ public sealed class ReleasedProgramsTests
     public async Task Host_ThatAuthorizes_StartsOneRunForItsTeam()
     {
         using var folder = ReleasedRecord.Copy();
-        string[] options = ["--feed", folder.At("feed"), "--Orca:Cache", folder.At("cache"), "--Orca:NuGetConfigRoot", folder.Path];
+        string[] options =
+        [
+            "--feed", folder.At("feed"), "--Orca:Cache", folder.At("cache"), "--Orca:NuGetConfigRoot", folder.Path,
+            "--Orca:Set:http.expect", "404",
+        ];
         var requests = 0;
 
         await ReleasedProgram.PassAsync(

@@ -50,18 +50,17 @@ public sealed class WithoutCodeTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("", ExitCode.Failed, "GET /flaky returned 404")]
-    [InlineData("### GET /flaky", ExitCode.Passed, "passed for the step, with 0%, but the endpoint of the same name had 20%")]
-    public async Task Run_ThresholdNamesAStepAndAnEndpoint_HoldsForBothUnlessTheUserNamedTheStep(
-        string title, int exitCode, string expected)
+    [InlineData("")]
+    [InlineData("### GET /flaky")]
+    public async Task Run_ThresholdNamesAStepAndAnEndpoint_FailsWhoeverNamedTheStep(string title)
     {
         var ended = await RunAsync(
             $"{title}\nGET /flaky", "-n", "20", "--threshold", "requests/'GET /flaky' errors < 1%", "--threshold", "http.errors < 50%");
 
         Assert.Equal(4, _blog.Log.Count(line => line == "GET /flaky 404"));
-        Assert.True(ended.ExitCode == exitCode, ended.ToString());
-        Assert.Contains(expected, (string)Report["sentence"]!["text"]!);
-        Assert.Equal(exitCode == ExitCode.Failed ? 20 : 0, (double)Report["thresholds"]![0]!["value"]!);
+        Assert.True(ended.ExitCode == ExitCode.Failed, ended.ToString());
+        Assert.Contains("GET /flaky returned 404", (string)Report["sentence"]!["text"]!);
+        Assert.Equal(20, (double)Report["thresholds"]![0]!["value"]!);
     }
 
     [Theory]
@@ -160,7 +159,7 @@ public sealed class WithoutCodeTests : IAsyncLifetime
 
     [Theory]
     [InlineData("POST /register\n###\nGET /todos\n###\nDELETE /todos/1",
-        "6 of 6 requests (100%) failed: POST /register returned 400 (2 of them).")]
+        "POST /register returned 400 for all 2 requests.")]
     [InlineData("POST /register\n###\n# @name a\nPOST /login\n###\nGET /{{a.response.body.$.id}}",
         "POST /register returned 400, and then POST /login returned 401 for all 2 requests.")]
     public async Task Run_OneFailureCausesOthers_NamesTheFirst(string file, string expected)

@@ -13,8 +13,10 @@ internal static partial class GraphQlResponse
     public static bool IsAskedFor(string address, string body)
     {
         var path = address.Split('?')[0];
-        var mentionsQuery = $"{address} {body}".Contains("query", StringComparison.OrdinalIgnoreCase);
+        var all = $"{address} {body}";
+        var mentionsQuery = all.Contains("query", StringComparison.OrdinalIgnoreCase);
         return path.TrimEnd('/').EndsWith("/graphql", StringComparison.OrdinalIgnoreCase) || Query().IsMatch(body)
+            || all.Contains("persistedQuery", StringComparison.Ordinal)
             || (mentionsQuery && path.Contains("/graphql/", StringComparison.OrdinalIgnoreCase));
     }
 

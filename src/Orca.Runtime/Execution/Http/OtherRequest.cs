@@ -16,7 +16,7 @@ internal sealed class OtherRequest : IMeteredRequest
         _http = user.OwnHttp;
         Meter = new(user, _http) { IsWatched = true };
         Meter.Open(request, user.CurrentStep, endpoint: null, CancellationToken.None);
-        if (request.Content is { Headers.ContentLength: null } content and not CountingContent && !Meter.IsOfOtherHost)
+        if (request.Content is { Headers.ContentLength: null } content and not CountingContent)
         {
             request.Content = _counted = new(content);
         }
@@ -61,7 +61,8 @@ internal sealed class OtherRequest : IMeteredRequest
     private void WatchBody(HttpResponseMessage response)
     {
         var isUpgrade = response.StatusCode == HttpStatusCode.SwitchingProtocols || _request.Method == HttpMethod.Connect;
-        var isEmpty = HttpExchange.HasNoBody(_request, response) || response.Content.Headers.ContentLength == 0 || Meter.IsTrailersOnly;
+        var isEmpty = HttpExchange.HasNoBody(_request, response) || Meter.IsTrailersOnly
+            || (response.Content.Headers.ContentLength == 0 && !Meter.ChecksGraphQl);
 
         // The body of a redirect is never read.
         if (isUpgrade ? Meter.Messages is null : isEmpty || HttpRedirect.Destination(_request.RequestUri!, response) is not null)

@@ -65,9 +65,10 @@ internal sealed class RecentRequests(UserHttp http)
     public SecretScope Hide() => new(() => FindSecrets(withCookies: true));
 
     /// <summary>Does the same for a request that is recorded now, however many others have ended since its response began.</summary>
-    public SecretScope Hide(HttpRequestMessage request, bool hasFailed)
+    /// <remarks>Another client has its own content back by then, which only <paramref name="sent"/> has counted.</remarks>
+    public SecretScope Hide(HttpRequestMessage request, bool hasFailed, CountingContent? sent = null)
     {
-        var own = WithBody(request);
+        var own = WithBody(request, sent);
         if (hasFailed)
         {
             Keep(own);
@@ -98,10 +99,11 @@ internal sealed class RecentRequests(UserHttp http)
         (request.Content is CountingContent counted ? counted.Bytes : request.Content?.Headers.ContentLength) > RequestSecrets.MaxBodyBytes;
 
     // A multipart body forgets its parts when it is disposed.
-    private static Request WithBody(HttpRequestMessage request)
+    private static Request WithBody(HttpRequestMessage request, CountingContent? sent = null)
     {
-        var content = (request.Content as CountingContent)?.Inner ?? request.Content;
-        return new(request.RequestUri, request.Headers, content is MultipartContent parts ? parts.ToArray() : request.Content);
+        var body = sent ?? request.Content;
+        var content = (body as CountingContent)?.Inner ?? body;
+        return new(request.RequestUri, request.Headers, content is MultipartContent parts ? parts.ToArray() : body);
     }
 
     private void Keep(Request request) => ImmutableInterlocked.Update<Request, Request>(ref _failed, Append, request);

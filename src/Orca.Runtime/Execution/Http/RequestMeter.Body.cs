@@ -9,10 +9,10 @@ internal sealed partial class RequestMeter
     /// <remarks>Another thread can close the body, such as a gRPC client's timer. The iteration must not end before that record.</remarks>
     public Lock Ending { get; } = new();
 
-    /// <summary>Records the request when the test closes a long body. A gRPC client does that at a call's deadline.</summary>
+    /// <summary>Records the request when the test closes a long body. Some clients do that at their timeout, during a read.</summary>
     public void BodyClosed()
     {
-        if (AwaitsReply)
+        if (AwaitsReply || (IsDownloading && !IsRecorded))
         {
             BodyBroke(new OperationCanceledException(), CancellationToken.None);
         }
@@ -38,8 +38,9 @@ internal sealed partial class RequestMeter
         lock (Ending)
         {
             // A stream may have no end, so the test or the run may end it. A body that the client buffers must have one.
-            var mayEnd = IsOpenEnded || (user.IsCut && Body?.IsCopied != true);
-            if (failure is OperationCanceledException && mayEnd && (_isCarrier || !IsClients(ct)) && !AwaitsReply)
+            var isBuffered = IsClients(ct) || Body?.IsBuffered == true;
+            var mayEnd = _isCarrier || (!isBuffered && (IsOpenEnded || (user.IsCut && Body?.IsCopied != true)));
+            if (failure is OperationCanceledException && mayEnd && !AwaitsReply)
             {
                 RecordRead(isComplete: false);
                 return;

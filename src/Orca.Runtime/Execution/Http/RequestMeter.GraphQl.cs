@@ -6,26 +6,28 @@ namespace Orca.Execution.Http;
 /// <content>Whether a successful response reports GraphQL errors.</content>
 internal sealed partial class RequestMeter
 {
+    // Searching the body of a request costs time. So an endpoint is left alone if this many of its first requests aren't GraphQL.
+    private const int SearchedRequests = 16;
+
     /// <summary>Gets whether the response is the result of a GraphQL request, whose errors the test doesn't expect.</summary>
     public bool ChecksGraphQl { get; private set; }
 
-    // Searching the body of a request costs time. So an endpoint whose first request isn't GraphQL is left alone.
     private bool IsGraphQl(HttpResponseMessage response)
     {
-        if (response.StatusCode is not (>= HttpStatusCode.OK and < HttpStatusCode.Ambiguous) || IsOfOtherHost || IsOpenEnded)
+        if (response.StatusCode is not (>= HttpStatusCode.OK and < HttpStatusCode.Ambiguous) || IsOpenEnded)
         {
             return false;
         }
 
         var endpoint = FindEndpoint(_request!);
-        var withoutGraphQl = user.Load.Http.WithoutGraphQl;
-        if (withoutGraphQl[endpoint] && !http.SendsGraphQl)
+        ref var without = ref user.Load.Http.WithoutGraphQl[endpoint];
+        if (without >= SearchedRequests && !http.SendsGraphQl)
         {
             return false;
         }
 
         var isGraphQl = http.SendsGraphQl || GraphQlResponse.IsAskedFor(_request!.RequestUri!.PathAndQuery, RequestText.SentText(_request));
-        withoutGraphQl[endpoint] |= !isGraphQl && endpoint != NameTable.Other;
+        without = isGraphQl ? int.MinValue : without + (endpoint == NameTable.Other ? 0 : 1);
         return isGraphQl && !_expected.ContainsGraphQl;
     }
 

@@ -17,8 +17,8 @@ internal sealed partial class RequestMeter
     public bool IsStream => Messages is { } messages
         && (messages.Measured is not null || _counted is { IsSending: true, IsInFirstMessage: false });
 
-    /// <summary>Gets whether a client is reading the whole body, so that the request can outlive its iteration.</summary>
-    public bool IsDownloading => Body is { IsCopied: true } && !IsOpenEnded;
+    /// <summary>Gets whether a client is reading a body that has an end, so that the request can outlive its iteration.</summary>
+    public bool IsDownloading => Body is { } body && (body.IsCopied || _isReading) && _response is not null && !IsOpenEnded;
 
     // A request that is given up after a whole grace has timed out, like that of a stop.
     private bool HadItsTime => _clock.Duration(_clock.Now - _began) >= user.Load.CleanUpTime;

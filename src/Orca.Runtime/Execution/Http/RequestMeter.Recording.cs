@@ -14,6 +14,8 @@ internal sealed partial class RequestMeter
 
     private bool TryClaim() => Interlocked.Exchange(ref _isRecorded, 1) == 0 && !_isMuted && !(_isCarrier && user.IsMuted);
 
+    private SecretScope HideSecrets(bool hasFailed) => http.Recent.Hide(_request!, hasFailed, _counted);
+
     private void RecordResponse(long total, bool isComplete = true)
     {
         if (!TryClaim())
@@ -151,14 +153,14 @@ internal sealed partial class RequestMeter
 
     private RequestMeasurement Measure()
     {
-        var (request, endpoint) = (_request!, FindEndpoint(_request!));
+        var endpoint = FindEndpoint(_request!);
 
         // A redirect leads to another endpoint.
         (_endpoint, _known, _number) = (null, null, -1);
         return new(_step, endpoint)
         {
             IsResent = IsResent,
-            BytesSent = _counted?.Bytes ?? request.Content?.Headers.ContentLength ?? 0,
+            BytesSent = _counted?.Bytes ?? _sentLength,
         };
     }
 
@@ -179,6 +181,12 @@ internal sealed partial class RequestMeter
 
     private void Record(in RequestMeasurement measured, string? outcome)
     {
+        if (_holdsStep)
+        {
+            _holdsStep = false;
+            Step!.CountOpenBody(-1);
+        }
+
         if (!IsOfOtherHost)
         {
             RecordEndpoint(measured, outcome);
@@ -186,7 +194,7 @@ internal sealed partial class RequestMeter
         }
 
         var recorder = user.Load.Recorder;
-        using var secrets = measured.Failure is not null || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed: true) : default;
+        using var secrets = measured.Failure is not null || recorder.HasTranscript ? HideSecrets(hasFailed: true) : default;
         recorder.OtherClients.Record(_owner.Part, measured);
         if (recorder.HasTranscript)
         {
@@ -199,7 +207,7 @@ internal sealed partial class RequestMeter
         var recorder = user.Load.Recorder;
         var hasFailed = measured.Failure is not null;
         var isOfStart = user.Load.StartWatch.Watches(user) && !_isCarrier && _request is not UserRequest { IsAsset: true };
-        using var secrets = hasFailed || isOfStart || recorder.HasTranscript ? http.Recent.Hide(_request!, hasFailed) : default;
+        using var secrets = hasFailed || isOfStart || recorder.HasTranscript ? HideSecrets(hasFailed) : default;
         Count(measured);
         if (isOfStart)
         {

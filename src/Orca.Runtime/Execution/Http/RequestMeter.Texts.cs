@@ -32,7 +32,7 @@ internal sealed partial class RequestMeter
     private RequestFailure Failure(string kind, string? message) =>
         new(kind, Name, () => message ?? BodyText(), Example);
 
-    private string Example() => RequestText.Exchange(_request!, _response, BodyText());
+    private string Example() => RequestText.Exchange(_request!, _response, BodyText(), _counted);
 
     private string BodyText() => RequestText.Body(
         _response?.Content, Body is not null ? Body.Start : ShortLength > 0 ? RequestText.StartOfLoaded(_response!.Content) : []);

@@ -41,6 +41,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private bool _wasHttp2Used;
     private bool _hasWaitedForBody;
     private bool _isJudged;
+    private bool _holdsStep;
+    private volatile bool _isReading;
 
     // HTTP times begin when the request is sent, also in open load. Only an iteration's response time begins when the arrival was due.
     private long _began;
@@ -50,6 +52,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private long _connecting;
     private long _firstByte;
     private long _lastRead;
+    private long _sentLength;
     private long _thoughtBefore;
 
     /// <summary>Gets whether another client sends the requests, with its own connections and timeout.</summary>
@@ -112,7 +115,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         (_request, _endpoint, _ct, _step) = (request, endpoint, ct, step?.Number ?? user.Load.HttpStep);
         var part = user.Part == MeasuredPart.Measured ? user.Part : user.PartAt(_clock.Now);
         _owner = http.Outcomes.RequestBegins(step, part, user.IsInBackground(IsWatched));
-        _expected = user.Load.Http.Expected | http.Outcomes.Expected | (step?.Expected ?? default);
+        _expected = user.Load.Http.Expected | (_owner.Work is null ? default : http.Outcomes.Expected) | (step?.Expected ?? default);
         if (IsWatched)
         {
             OpenWatched(request);
@@ -123,6 +126,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         }
 
         _number = -1;
+        _sentLength = 0;
         step?.HasRequests |= !IsOfOtherHost;
         http.PagesSoFar?.NoteLoginAttempt(request);
         _outer = step?.Outer ?? [];
@@ -140,7 +144,10 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     {
         Messages = null;
         _counted = _request!.Content as CountingContent;
-        if (_counted is not null && !_isCarrier && HttpStream.IsGrpcCall(_request))
+
+        // The test can dispose the content before the response ends.
+        _sentLength = _counted is null ? _request.Content?.Headers.ContentLength ?? 0 : 0;
+        if (_counted is not null && !_isCarrier && !IsOfOtherHost && HttpStream.IsGrpcCall(_request))
         {
             _counted.Messages = Messages = HttpStream.OfCall(user, _request, FindEndpoint(_request), _clock.Now, _expected);
         }
@@ -151,7 +158,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     {
         (_isRecorded, _waited, _connecting, _http2, _wasHttp2Used, _hasWaitedForBody) = (0, -1, 0, null, false, false);
         (_response, Body, ShortLength, ContentType, HasErrorStatus, IsResent) = (null, null, 0, "", false, false);
-        ChecksGraphQl = _isJudged = false;
+        ChecksGraphQl = _isJudged = _isReading = false;
         _began = _clock.Now;
         _congestedBefore = user.Load.Run.Congestion.At(_began);
     }
@@ -251,15 +258,20 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         else if (HasErrorStatus)
         {
             // Another client may never read or close this body.
-            using var secrets = http.Recent.Hide(_request!, hasFailed: true);
+            using var secrets = HideSecrets(hasFailed: true);
             Judge(FindEndpoint(_request!), Failure($"{(int)_response!.StatusCode}", message: null));
+        }
+        else if (Step is { } step && !_owner.Step.HasEnded)
+        {
+            _holdsStep = true;
+            step.CountOpenBody(1);
         }
     }
 
     /// <summary>Called when a read of a long body has to wait. A user that only listens to a stream can think meanwhile.</summary>
     public void BeginRead()
     {
-        _hasWaitedForBody = true;
+        _hasWaitedForBody = _isReading = true;
         if (!IsOpenEnded && IsAwaited)
         {
             _turn = user.Activity.BeginRequest(_owner.Step);
@@ -268,6 +280,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
     public void EndRead()
     {
+        _isReading = false;
         if (!IsOpenEnded && IsAwaited)
         {
             user.Activity.EndRequest(_owner.Step, _turn);

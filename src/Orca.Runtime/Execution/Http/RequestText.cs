@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 using Orca.Measurement;
 using Orca.Plans;
@@ -31,11 +30,11 @@ internal static partial class RequestText
         + (response is not null && response.Headers.NonValidated.TryGetValues("Location", out var location) ? $" {PlainText.OneLine(location.ToString())}" : "");
 
     /// <summary>Returns the headers and the start of both bodies. Lines of the request begin with <c>&gt;</c>, those of the response with <c>&lt;</c>.</summary>
-    public static string Exchange(HttpRequestMessage request, HttpResponseMessage? response, string responseBody)
+    public static string Exchange(HttpRequestMessage request, HttpResponseMessage? response, string responseBody, HttpContent? sent = null)
     {
         var version = response?.Version ?? request.Version;
         var protocol = $"HTTP/{version.ToString(version.Major > 1 ? 1 : 2)}";
-        var lines = Message('>', $"{Name(request)}{request.RequestUri!.Query} {protocol}", Body(request.Content, StartOf(request.Content)), request.Headers, request.Content?.Headers);
+        var lines = Message('>', $"{Name(request)}{request.RequestUri!.Query} {protocol}", Body(request.Content, StartOf(sent ?? request.Content)), request.Headers, request.Content?.Headers);
         return string.Join('\n', response is null
             ? lines
             : lines.Concat(Message('<', $"{protocol} {(int)response.StatusCode} {response.ReasonPhrase}", responseBody, response.Headers, response.Content.Headers, response.TrailingHeaders)));
@@ -83,7 +82,7 @@ internal static partial class RequestText
             copy.CopyTo(Stream.Null, null, CancellationToken.None);
             return copy.Start;
         }
-        catch (ObjectDisposedException)
+        catch (Exception e) when (e is ObjectDisposedException or HttpRequestException)
         {
             return null;
         }
@@ -96,7 +95,7 @@ internal static partial class RequestText
     private static byte[]? StartOf(HttpContent? sent) => sent switch
     {
         CountingContent counting => counting.Start,
-        ByteArrayContent or ReadOnlyMemoryContent or JsonContent => StartOfLoaded(sent),
+        ByteArrayContent or ReadOnlyMemoryContent => StartOfLoaded(sent),
         _ => null,
     };
 

@@ -59,6 +59,9 @@ internal sealed class ResponseBody : HttpContent
     /// <summary>Gets whether a client has begun to read the body to its end.</summary>
     public bool IsCopied { get; private set; }
 
+    /// <summary>Gets whether it does so without seeing the bytes meanwhile, as <c>GetAsync</c> does.</summary>
+    public bool IsBuffered { get; private set; }
+
     /// <summary>Gets whether the test gets the body with its compression.</summary>
     public bool IsEncoded => Headers.NonValidated.Contains("Content-Encoding");
 
@@ -126,7 +129,7 @@ internal sealed class ResponseBody : HttpContent
             return;
         }
 
-        IsCopied = true;
+        IsBuffered = true;
         using var body = Open(await _inner.ReadAsStreamAsync(ct));
         await CopyAsync(body, _isDiscarded ? Stream.Null : stream, long.MaxValue, ct);
     }
@@ -140,14 +143,18 @@ internal sealed class ResponseBody : HttpContent
         }
 
         // Only closing the body ends a read that blocks.
-        IsCopied = true;
+        IsCopied = IsBuffered = true;
         using var body = Open(_inner.ReadAsStream(ct));
-        using var cancellation = ct.Register(() =>
+        using var cancellation = ct.Register(body.Dispose);
+        try
         {
-            Broke(new OperationCanceledException(ct), ct);
-            body.Dispose();
-        });
-        body.CopyTo(stream);
+            body.CopyTo(stream);
+        }
+        catch (Exception e)
+        {
+            Meter?.BodyBroke(e, ct);
+            throw;
+        }
     }
 
     protected override Stream CreateContentReadStream(CancellationToken ct) => Open(_inner.ReadAsStream(ct));
@@ -228,6 +235,7 @@ internal sealed class ResponseBody : HttpContent
     private async Task CopyAsync(Stream from, Stream to, long maxLength, CancellationToken ct)
     {
         var chunk = ArrayPool<byte>.Shared.Rent(ChunkLength);
+        IsCopied = true;
         try
         {
             while (Bytes < maxLength && await from.ReadAsync(chunk.AsMemory(0, (int)Math.Min(chunk.Length, maxLength - Bytes)), ct) is > 0 and var read)

@@ -62,8 +62,8 @@ internal sealed class ScenarioHttp : IDisposable
 
     public StatusSet Expected { get; }
 
-    /// <summary>Gets, by the number of an endpoint, whether it has had a request that wasn't one of GraphQL.</summary>
-    public bool[] WithoutGraphQl { get; } = new bool[NameTable.Other + 1];
+    /// <summary>Gets, by the number of an endpoint, how many of its requests weren't GraphQL; negative once one was.</summary>
+    public int[] WithoutGraphQl { get; } = new int[NameTable.Other + 1];
 
     /// <summary>Gets what creates the test's handlers for a user, the outermost first.</summary>
     public ImmutableArray<Func<VirtualUser, DelegatingHandler>> Handlers { get; private set; }

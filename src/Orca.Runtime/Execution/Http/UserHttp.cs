@@ -320,6 +320,7 @@ internal sealed partial class UserHttp : IDisposable
         }
 
         _nextEndpoint = null;
+        _pages?.IterationEnded();
         return Outcomes.End(hasPassed, HasPending);
     }
 

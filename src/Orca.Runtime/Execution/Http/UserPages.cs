@@ -88,12 +88,16 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     /// <summary>Counts a request as an attempt to log in, if it answers such a redirect.</summary>
     public void NoteLoginAttempt(HttpRequestMessage request)
     {
-        if (_isAtLogin && request.Content is not null && LoginAddresses.IsOfSession(request.RequestUri!))
+        if (_isAtLogin && request.Content is not null
+            && (LoginAddresses.IsOfSession(request.RequestUri!) || Credentials.Find(RequestText.SentText(request)).Any()))
         {
             _isAtLogin = false;
             NoteLogin();
         }
     }
+
+    /// <summary>Notes the end of an iteration. A log-in in the next one doesn't answer its redirects.</summary>
+    public void IterationEnded() => _atLogin = null;
 
     public override void RepeatedCall(string stepName)
     {

@@ -12,8 +12,6 @@ internal sealed class GrpcMethod(ScenarioLoad load, int endpoint)
     private readonly List<ShortCall> _kept = [];
     private volatile bool _hasStreamed;
 
-    public bool HasStreamed => _hasStreamed;
-
     public void Streamed()
     {
         lock (_kept)

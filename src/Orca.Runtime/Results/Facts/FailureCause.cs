@@ -133,7 +133,7 @@ internal sealed record FailureCause(string What, Advice Advice)
         // A test can ask for a status on purpose, so prefer the one that the iterations' error names, and steps that failed.
         var candidates = (from one in inSteps
                           let kind = one.Error.Kind
-                          where kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || !HttpMeasurement.IsRejection(kind)
+                          where kind == HttpMeasurement.Interrupted ? thrown is null : isRequest || MayCauseException(kind)
                           orderby HasFailedIterations(kind) descending, one.HasThrown descending,
                               one.HasFailed descending, one.Error.Count descending
                           select one).ToList();
@@ -164,6 +164,9 @@ internal sealed record FailureCause(string What, Advice Advice)
         // The commonest status can be spread over many steps, so that another one explains more.
         bool HasFailedIterations(string kind) =>
             Names(thrown, facts, kind) || (IsStatusError(thrown?.Kind) && errors.ContainsKey(HttpMeasurement.StatusPrefix + kind));
+
+        // An SDK's exception for a refusal says less than the response. That of a form or a check of the test says more.
+        static bool MayCauseException(string kind) => kind is "401" or "403" or "429" || !HttpMeasurement.IsRejection(kind);
 
         static bool IsStatusError(string? kind) => kind?.StartsWith(HttpMeasurement.StatusPrefix, StringComparison.Ordinal) == true;
 

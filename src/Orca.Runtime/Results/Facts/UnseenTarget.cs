@@ -10,20 +10,29 @@ internal static class UnseenTarget
     public static string? FindOtherHost(RunOutcome run) =>
         run.Plan.Target is { Scheme: "http" or "https" } && run.Judged.Swarm is { ReachedTarget: 0, OtherHost: { } other } ? other : null;
 
-    /// <summary>Returns whether no request went to a target that was given for this run, or whether those that went elsewhere failed.</summary>
+    /// <summary>Returns whether no request went to a target that was given for this run, or those that went elsewhere failed.</summary>
     public static bool WasMissed(RunOutcome run)
     {
         // A client that Orca doesn't watch may have reached it.
-        if (run.Ending.IsProvisional || FindOtherHost(run) is null
+        if (run.Ending.IsProvisional || run.Plan.Target is not { Scheme: "http" or "https" } || run.Judged.Swarm.ReachedTarget > 0
             || run.Plan.Scenarios.Any(scenario => scenario.Http.OtherClients == OtherClientMode.Ignore))
         {
             return false;
+        }
+
+        if (FindOtherHost(run) is null)
+        {
+            return run.Plan.HasGivenTarget && run.Judged.Swarm is { Passed: > 0, Unwatched: 0 };
         }
 
         var elsewhere = run.Failed.SelectMany(work => work.FindOthersWithoutLimit()).ToList();
         return run.Plan.HasGivenTarget || run.Plan.Tags.ContainsKey(RunPlan.ServiceTag)
             || elsewhere.Sum(http => http.Failed) > FailedWork.DefaultLimit * elsewhere.Sum(http => http.Requests);
     }
+
+    /// <summary>Returns whether no request of the run got a response, and the test has expected that of each.</summary>
+    public static bool WasSilent(RunOutcome run) => !run.Ending.IsProvisional && run.Judged.Swarm.Requests.ToList() is var requests
+        && requests.Exists(http => http.Broken > http.Cut) && requests.TrueForAll(http => http.Broken == http.Requests && http.Failed == 0);
 
     /// <summary>Returns the scenarios whose iterations showed no request, while Orca couldn't watch other clients.</summary>
     public static IEnumerable<string> FindUnwatched(RunOutcome run) =>

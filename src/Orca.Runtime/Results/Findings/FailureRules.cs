@@ -77,7 +77,7 @@ internal static class FailureRules
     public static IEnumerable<RunFinding> ExplainRetries(RunOutcome run, Judgement judged) =>
         from work in run.Failed
         where judged.Find(Rule.IterationsFailed, work.Name) is { Excuse: null }
-        where work.Work.Retried > 0 && !work.AreTooMany(excused: work.Work.Retried)
+        where WereRetriedErrors(work, work.Explain(null))
         let threshold = SuggestedThreshold.ToAllow(run, work.Name, "http.errors")
         where threshold is not null
         select new RetriedErrors(work.Work.Retried)
@@ -103,6 +103,10 @@ internal static class FailureRules
             && !HasBrokenThreshold(work, excused) && work.Iterations.Without(excused).Share < ClearlyFailed;
     }
 
+    // A challenge, a probe, and hedging are no errors, so they get the advice to expect them instead.
+    private static bool WereRetriedErrors(FailedWork work, FailureCause cause) => work.Work.Retried > 0
+        && !work.AreTooMany(excused: work.Work.Retried) && cause.Kind is not ("401" or "404" or nameof(TimeoutException));
+
     // A broken threshold fails the run anyway, and the failures say more about why.
     private static bool HasBrokenThreshold(FailedWork work, long excused) =>
         work.HasBrokenLimit && work.Iterations.Without(excused).Share > FailedWork.DefaultLimit;
@@ -120,14 +124,16 @@ internal static class FailureRules
         {
             Scenario = group.Count == 1 ? group[0].Work.Name : null,
             Subject = cause.Where.Length > 0 ? cause.Where : null,
-            Advice = group.Exists(found => found.Work.Work.Survived > 0) ? WithExpectation(run, cause) : cause.Advice,
+            Advice = group.Exists(found => found.Work.Work.Survived > 0 && !WereRetriedErrors(found.Work, cause))
+                ? WithExpectation(run, cause)
+                : cause.Advice,
             Requests = (cause.Request, cause.Request is null ? 0 : cause.Count),
             Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
         };
     }
 
     /// <summary>Adds the line that allows a failure, if a healthy target can give that on purpose.</summary>
-    private static Advice WithExpectation(RunOutcome run, FailureCause cause, bool isBackground = false)
+    public static Advice WithExpectation(RunOutcome run, FailureCause cause, bool isBackground = false)
     {
         var isUnlikely = cause.Kind is ['5', _, _] and not "503" || HttpMeasurement.IsUnreachable(cause.Kind);
         return !isUnlikely && AdviseToExpect(run, cause, isBackground) is { } line

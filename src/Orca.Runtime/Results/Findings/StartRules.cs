@@ -14,9 +14,9 @@ internal static class StartRules
         from scenario in run.Plan.Scenarios.Index()
         let starts = new StartWork(run, scenario.Index)
         where starts.HaveFailed
-        select Create(starts, judged.Find(Rule.StartsFailed, scenario.Item.Name)) with { Scenario = scenario.Item.Name };
+        select Create(run, starts, judged.Find(Rule.StartsFailed, scenario.Item.Name)) with { Scenario = scenario.Item.Name };
 
-    private static RunFinding Create(StartWork starts, Violation? violation)
+    private static RunFinding Create(RunOutcome run, StartWork starts, Violation? violation)
     {
         if (violation is { Excuse: Excuse.LostRows })
         {
@@ -30,17 +30,22 @@ internal static class StartRules
             Severity = violation is null ? Severity.Warning : Severity.Failed,
             Violation = violation,
             Mention = Mention.Aside,
-            Advice = Advise(cause, users),
+            Advice = Advise(run, cause, starts),
             Requests = (cause.Request ?? FailedRequest.From(users.Request), cause.Request is null ? 0 : cause.Count),
             Limit = cause.IsOutOfRows ? LimitOwner.Test : LimitOwner.Target,
         };
     }
 
     // If others have started, the data is the likely difference, and --once would try only the first row.
-    private static Advice Advise(FailureCause cause, StartMeasurement users) =>
-        users is { Started: > 0, Rows: { } rows } && cause.Advice.Code is Advice.RunOnce or Advice.CheckLogin
-            ? new("check-row", $"Check {rows}, which a failed start took.")
-            : cause.Advice;
+    private static Advice Advise(RunOutcome run, FailureCause cause, StartWork starts) => starts switch
+    {
+        { Users: { Started: > 0, Rows: { } rows } } when cause.Advice.Code is Advice.RunOnce or Advice.CheckLogin =>
+            new("check-row", $"Check {rows}, which a failed start took."),
+
+        // An exception has another kind, and expecting the status wouldn't keep it from being thrown.
+        _ when starts.Errors.ContainsKey(HttpMeasurement.StatusPrefix + cause.Kind) => FailureRules.WithExpectation(run, cause),
+        _ => cause.Advice,
+    };
 }
 
 internal sealed record FailedStarts(FailureCause Failure, long Attempts, long NotStarted, long Users)

@@ -21,6 +21,21 @@ internal static class UnmeasuredRules
                 },
             };
         }
+        else if (UnseenTarget.WasMissed(run))
+        {
+            yield return new PlainFinding("target-unused", Severity.Invalid, $"The target {run.Plan.Target!.Authority} got no request.")
+            {
+                Advice = new("send-to-target", "If the test reaches it in a way that Orca can't see, add --set http.otherClients=ignore."),
+            };
+        }
+
+        if (UnseenTarget.WasSilent(run))
+        {
+            yield return new PlainFinding("target-silent", Severity.Invalid, "No request got a response, although none counts as failed.")
+            {
+                Advice = new("check-silent-target", "Check that the target runs. Expect a missing response only where it is intended."),
+            };
+        }
     }
 
     public static IEnumerable<RunFinding> RequestsMustBeSeen(RunOutcome run)

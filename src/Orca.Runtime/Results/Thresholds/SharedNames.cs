@@ -5,7 +5,7 @@ using Orca.Results.Facts;
 namespace Orca.Results.Thresholds;
 
 /// <summary>Decides what a threshold means whose name fits both a step and an endpoint.</summary>
-/// <remarks>They differ: a 404 fails no step, a step includes redirects, and several steps can share an endpoint.</remarks>
+/// <remarks>They differ: a step includes redirects, and several steps can share an endpoint.</remarks>
 internal static class SharedNames
 {
     /// <summary>Returns an upper limit on errors or times as one on the endpoint, if a step has the same name. Otherwise null.</summary>

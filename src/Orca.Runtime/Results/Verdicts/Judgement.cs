@@ -37,7 +37,7 @@ internal sealed class Judgement
 
             // Missing load is a violation that always has an excuse.
             var isSpoiled = _run.MachineLimits.Count > 0 || _run.Ending.GaveUp.Count > 0 || _run.Judged.Swarm.Tokens?.Lapsed > 0
-                || UnseenTarget.WasMissed(_run) || UnseenTarget.FindUnwatched(_run).Any();
+                || UnseenTarget.WasMissed(_run) || UnseenTarget.WasSilent(_run) || UnseenTarget.FindUnwatched(_run).Any();
             return Violations.Count > 0 || isSpoiled ? Verdict.Invalid : Verdict.Passed;
         }
     }

@@ -75,6 +75,51 @@ public abstract class AnyClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Send_BodyClosedDuringARead_IsATimeout()
+    {
+        var measured = await RunAsync(async (_, http) =>
+        {
+            using var response = await http.GetAsync("/chunked/stalls", HttpCompletionOption.ResponseHeadersRead, Ct);
+            var reading = (await response.Content.ReadAsStreamAsync(Ct)).ReadAsync(new byte[10], Ct).AsTask();
+            Assert.False(reading.IsCompleted);
+        });
+
+        Assert.Equal("TimeoutException×1", measured.Errors.Text());
+    }
+
+    [Fact]
+    public async Task Send_BodiesBreakAfterTheirStepRanAgain_FailEachStep()
+    {
+        var measured = await RunAsync(async (user, http) =>
+        {
+            var first = await user.StepAsync("open", ct => http.GetStreamAsync("/chunked/cut", ct));
+            var second = await user.StepAsync("open", ct => http.GetStreamAsync("/chunked/cut", ct));
+            _proceed.Release(2);
+            await Assert.ThrowsAnyAsync<IOException>(() => Task.WhenAll(first.CopyToAsync(Stream.Null, Ct), second.CopyToAsync(Stream.Null, Ct)));
+        });
+
+        Assert.Equal((0, 2), measured.Steps["open"].Outcomes);
+    }
+
+    [Fact]
+    public async Task Send_LazyBodyDisposedBeforeTheErrorIsRead_IsSerializedOnce()
+    {
+        var (times, text) = (0, "");
+
+        var measured = await RunAsync(async (_, http) =>
+        {
+            var content = JsonContent.Create(Enumerable.Range(0, 1).Select(_ => ++times));
+            var request = new HttpRequestMessage(HttpMethod.Post, "/status/500") { Content = content };
+            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Ct);
+            request.Dispose();
+            text = await response.Content.ReadAsStringAsync(Ct);
+        });
+
+        Assert.Equal((1, "hello", "HTTP 500×1"), (times, text, measured.Errors.Text()));
+        Assert.Contains("> [1]", measured.Requests().Errors["500"].Example, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Send_ExpectsTimeouts_FailsByABrokenBody()
     {
         var measured = await RunAsync((_, http) => SwallowAsync(http, "/cut"), new() { Expect = ["timeout"] });
@@ -87,11 +132,12 @@ public abstract class AnyClientTests : IAsyncLifetime
     {
         var measured = await RunAsync(async (_, http) =>
         {
+            await http.PostAsJsonAsync("/errors/api", new { id = "17" }, Ct);
             await http.PostAsJsonAsync("/errors/api", new { query = "{ orders { id } }" }, Ct);
             await http.PostAsJsonAsync("/errors/import", new { query = "tea" }, Ct);
         });
 
-        Assert.Equal(["POST /errors/api: 1 × 200, 1 failed", "POST /errors/import: 1 × 200"], Rows(measured));
+        Assert.Equal(["POST /errors/api: 2 × 200, 1 failed", "POST /errors/import: 1 × 200"], Rows(measured));
         Assert.EndsWith("Not allowed", measured.Errors["GraphQL"].Sample, StringComparison.Ordinal);
     }
 
@@ -156,15 +202,19 @@ public abstract class AnyClientTests : IAsyncLifetime
 
     [Theory]
     [InlineData("nothing", "GET /orders")]
+    [InlineData("logs in first", "GET /orders")]
     [InlineData("expects", null)]
     [InlineData("logs in", null)]
+    [InlineData("posts a password", null)]
     public async Task Send_RedirectedToLogin_IsUnreachedUnlessExpectedOrAnswered(string does, string? unreached)
     {
         var measured = await RunAsync(async (user, http) =>
         {
             user.Expect(does == "expects" ? 302 : 301);
+            await (does == "logs in first" ? http.PostAsJsonAsync("/login", "wrong", Ct) : Task.CompletedTask);
             await http.GetAsync("/orders", Ct);
             await (does == "logs in" ? http.PostAsJsonAsync("/login", "ada", Ct) : Task.CompletedTask);
+            await (does == "posts a password" ? http.PostAsync("/session", new StringContent("password=sesame"), Ct) : Task.CompletedTask);
         }, iterations: 3);
 
         Assert.Equal(unreached, LoginPages.FindUnreached(measured).SingleOrDefault());
@@ -246,7 +296,13 @@ public abstract class AnyClientTests : IAsyncLifetime
         }
 
         await response.Body.FlushAsync(Ct);
-        await Task.Delay(path.EndsWith("/late", StringComparison.Ordinal) ? 100 : 0, Ct);
+        if (path == "/chunked/cut")
+        {
+            await _proceed.WaitAsync(Ct);
+            context.Abort();
+        }
+
+        await Task.Delay(path.Split('/')[^1] switch { "late" => 100, "stalls" => Timeout.Infinite, _ => 0 }, context.RequestAborted);
         await response.Body.WriteAsync(body, Ct);
     }
 
