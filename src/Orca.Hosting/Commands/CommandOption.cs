@@ -86,7 +86,8 @@ internal static class CommandOptionExtensions
 
     /// <summary>Returns whether a switch is given with the value <c>false</c>.</summary>
     public static bool IsOff(this ParseResult parsed, CommandOption option) => !parsed.Has(option)
-        && parsed.CommandResult.Children.OfType<OptionResult>().Any(result => !result.Implicit && CommandOption.Of(result.Option) == option);
+        && parsed.CommandResult.Children.OfType<OptionResult>()
+            .Any(result => !result.Implicit && CommandOption.Of(result.Option) == option);
 
     /// <summary>Finds a private value that the shell split at a space. Other messages would show its second half.</summary>
     public static Problem? FindSplitValue(this ParseResult parsed)

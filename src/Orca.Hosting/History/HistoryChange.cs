@@ -26,7 +26,8 @@ internal sealed class HistoryChange(List<MetricChange> metrics, List<FinishedRun
         || metrics.Where(one => one == Lead || one.Metric != MetricChange.FailedRuns).Min(one => one.Proof) >= runs.Count - 2;
 
     /// <summary>Gets whether it began with the first run of Orca 3.0, or one beside that. Noise can misplace a change.</summary>
-    public bool IsOfUpgrade => runs[Math.Max(0, Lead.LastBefore - 1)].IsBefore3 && !runs[Math.Min(Lead.First + 1, runs.Count - 1)].IsBefore3;
+    public bool IsOfUpgrade =>
+        runs[Math.Max(0, Lead.LastBefore - 1)].IsBefore3 && !runs[Math.Min(Lead.First + 1, runs.Count - 1)].IsBefore3;
 
     public bool IsRecentlyWorse => Lead is { IsWorse: true, IsWarning: false } && IsRecent;
 

@@ -157,7 +157,8 @@ internal sealed class HistoryReview(RunCatalog catalog)
                     ? $"{change.Headline}, but that host isn't the target."
                     : $"{change.Headline}, so its times say less about its speed."));
             _doubts.AddRange(found.Changes.Where(change => change is { IsRecentlyWorse: true, IsOfUpgrade: true })
-                .Select(change => $"{change.Headline}, which sends and counts requests differently. So this may not be the target's doing."));
+                .Select(change =>
+                    $"{change.Headline}, which sends and counts requests differently. So this may not be the target's doing."));
             if (!found.CanPassCheck && regular.Exists(run => run.Load == variant.Latest.Load))
             {
                 var hasOthers = variant.Runs.Exists(run => run.Branch != branch);

@@ -51,7 +51,7 @@ internal readonly record struct StatusSet(UInt128 ClientErrors, UInt128 ServerEr
         return set;
     }
 
-    /// <summary>Reads <c>404</c>, <c>5xx</c>, <c>grpc:NotFound</c>, <c>grpc:*</c>, or a word above. Returns null for any other text.</summary>
+    /// <summary>Reads <c>404</c>, <c>5xx</c>, <c>grpc:NotFound</c>, <c>grpc:*</c>, or a word above. Any other text is null.</summary>
     public static StatusSet? Parse(ReadOnlySpan<char> text)
     {
         if (text.StartsWith(GrpcStatus.Prefix, StringComparison.OrdinalIgnoreCase))

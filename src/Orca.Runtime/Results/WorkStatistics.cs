@@ -80,8 +80,8 @@ public sealed record WorkStatistics
     public ImmutableArray<EndpointStatistics> Endpoints { get; init; } = [];
 
     /// <summary>
-    /// Gets the requests of other HTTP clients than Orca's to other hosts than the target, by endpoint; <see langword="null"/> if there were
-    /// none, and for all scenarios together. A report of 2.8 also has those to the target here, timed to the response's headers.
+    /// Gets the requests of other HTTP clients than Orca's to other hosts than the target, by endpoint; <see langword="null"/> if there
+    /// were none, and for all scenarios together. A report of 2.8 also has those to the target here, timed to the response's headers.
     /// </summary>
     public ImmutableArray<EndpointStatistics>? OtherClients { get; init; }
 

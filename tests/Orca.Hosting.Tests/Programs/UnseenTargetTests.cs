@@ -1,8 +1,8 @@
 using System.Net;
-using Microsoft.Extensions.DependencyInjection;
 using Orca.Analysis.Comparing;
 using Orca.Hosting;
 using Orca.Plans;
+using Orca.TestKit;
 
 namespace Orca.Tests.Hosting.Programs;
 
@@ -19,7 +19,8 @@ public sealed class UnseenTargetTests
     [InlineData(false, null, ExitCode.Passed, "passed")]
     public async Task Run_TargetGetsNoRequest_IsInvalidIfItWasGiven(bool isGiven, string? address, int exitCode, string code)
     {
-        var result = await RunAsync(isGiven ? Target : null, (user, ct) => address is null ? Task.CompletedTask : user.Http.GetAsync(address, ct));
+        var result = await RunAsync(
+            isGiven ? Target : null, (user, ct) => address is null ? Task.CompletedTask : user.Http.GetAsync(address, ct));
 
         Assert.Equal((exitCode, code), (result.ExitCode, result.Report!.Sentence.Code));
     }
@@ -60,21 +61,20 @@ public sealed class UnseenTargetTests
         Assert.Equal(isRefused, obstacle is not null);
         Assert.Equal(isRefused, obstacle?.Contains("sent GET new.test/stock to the other side's target", StringComparison.Ordinal) == true);
 
-        Task VisitAsync(VirtualUser user, CancellationToken ct) => Task.WhenAll(user.Http.GetAsync("/", ct), user.Http.GetAsync(address, ct));
+        Task VisitAsync(VirtualUser user, CancellationToken ct) =>
+            Task.WhenAll(user.Http.GetAsync("/", ct), user.Http.GetAsync(address, ct));
     }
 
-    private static Task<LoadTestResult> RunAsync(string? given, Func<VirtualUser, CancellationToken, Task> visit, HttpSettings? http = null) =>
-        LoadTest.Create().Target(Target).HttpTransport(() => new Transport())
+    private static async Task<LoadTestResult> RunAsync(
+        string? given, Func<VirtualUser, CancellationToken, Task> visit, HttpSettings? http = null)
+    {
+        using var folder = new TempFolder();
+        string[] target = given is null ? [] : ["--target", given];
+        return await LoadTest.Create(["--out", folder.Path, "--quiet", .. target]).Target(Target).HttpTransport(() => new Transport())
             .Plan(plan => plan.Http(http ?? new()).Interval(TimeSpan.FromMilliseconds(200)))
-            .Results(leader => leader.Services.PostConfigure<OrcaOptions>(options =>
-            {
-                if (given is not null)
-                {
-                    options.Set["target"] = given;
-                }
-            }))
             .Scenario("visit", Load.Iterations(2, users: 1).For(minutes: 1), visit)
             .RunAsync(TestContext.Current.CancellationToken);
+    }
 
     private sealed class Transport : HttpMessageHandler
     {

@@ -66,13 +66,15 @@ public sealed class ClientExampleTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void Sdk_BodiesBreakOff_FailsUnlessExpected(ClientKind kind) => Assert.All((bool[])[false, true], isChunked =>
+    public void Sdk_AllBodiesBreakOff_FailsOrIsInvalidIfExpected(ClientKind kind) => Assert.All((bool[])[false, true], isChunked =>
     {
         TargetKind broken = new() { Failing = "*", Breaks = Break.InBody, IsChunked = isChunked };
 
         Assert.Equal((Verdict.Failed, 20, 20, 20), CountFailures(Run(Shop(kind, broken, Step(Stock)))));
         Assert.Equal((Verdict.Failed, 20, 20, 20), CountFailures(Run(Shop(kind, broken, new Allow("timeout"), Step(Stock)))));
-        Assert.Equal((Verdict.Passed, 0, 0, 0), CountFailures(Run(Shop(kind, broken, new Allow("no-response"), Step(Stock)))));
+
+        // Nothing fails, but the target has never given a whole response.
+        Assert.Equal((Verdict.Invalid, 0, 0, 0), CountFailures(Run(Shop(kind, broken, new Allow("no-response"), Step(Stock)))));
     });
 
     [Theory]

@@ -80,9 +80,10 @@ public sealed class StageTests
         Assert.Contains(staged, scenario => scenario.Stages!.Value.Any(stage => stage.FailedRequests > 0));
         Assert.All(staged, scenario =>
         {
+            // A stage counts an iteration as it ended, without a request that it left behind.
             var (whole, stages) = (scenario.Measured, scenario.Stages!.Value);
             Assert.Equal(
-                (whole.Finished, whole.Failed, whole.Response?.Max),
+                (whole.Finished, whole.ResponseFailed?.Count ?? 0, whole.Response?.Max),
                 (stages.Sum(stage => stage.Finished), stages.Sum(stage => stage.Failed), stages.Max(stage => stage.Response?.Max)));
         });
     }

@@ -84,7 +84,8 @@ public sealed class ReleasedCommandsTests : IDisposable
         await using var target = await StartTargetAsync();
         _folder.Write("load.cs", "");
 
-        var ended = await RunToolAsync($"run load -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 {Expect404} -o out --quiet");
+        var ended = await RunToolAsync(
+            $"run load -f feed --cache cache -t {target.Urls.Single()} -d 2 -q 2 --set seed=7 {Expect404} -o out --quiet");
 
         Succeeded(ended);
         Assert.Contains("Write 'load.cs' for the file", ended.Error);
@@ -114,7 +115,8 @@ public sealed class ReleasedCommandsTests : IDisposable
             File.Copy(library, _folder.At("program", "lib", "net10.0", Path.GetFileName(library)));
         }
 
-        Assert.DoesNotContain("scenario / step", Succeeded(await RunProgramAsync($"--target {address} --visits=6 --drones 2 --set seed=7 {Expect404} --out out --quiet")));
+        Assert.DoesNotContain("scenario / step",
+            Succeeded(await RunProgramAsync($"--target {address} --visits=6 --drones 2 --set seed=7 {Expect404} --out out --quiet")));
         AssertReport(iterations: 6);
         Assert.Contains("home", Succeeded(await RunProgramAsync($"--target={address} --once {Expect404}")));
         Assert.Contains("--visits", Succeeded(await RunProgramAsync("--help")));

@@ -67,7 +67,8 @@ public sealed class ClientsLoadTest : ILoadTest
         await Task.WhenAny(client.PutBucketAsync("setup", ct));
         if (_reads)
         {
-            return async (number, ct) => await DrainAsync((await client.GetObjectAsync("setup", $"photos/{number}", ct)).ResponseStream, ct);
+            return async (number, ct) =>
+                await DrainAsync((await client.GetObjectAsync("setup", $"photos/{number}", ct)).ResponseStream, ct);
         }
 
         return (number, ct) => client.PutObjectAsync(new() { BucketName = "setup", Key = $"photos/{number}", ContentBody = "tea" }, ct);
@@ -87,7 +88,8 @@ public sealed class ClientsLoadTest : ILoadTest
         if (_reads)
         {
             return async (number, ct) =>
-                await DrainAsync((await photos.GetBlobClient($"{number}").DownloadStreamingAsync(cancellationToken: ct)).Value.Content, ct);
+                await DrainAsync(
+                    (await photos.GetBlobClient($"{number}").DownloadStreamingAsync(cancellationToken: ct)).Value.Content, ct);
         }
 
         return (number, ct) => photos.GetBlobClient($"{number}").UploadAsync(new BinaryData("tea"), overwrite: true, ct);
@@ -143,7 +145,8 @@ public sealed class ClientsLoadTest : ILoadTest
         var adapter = new HttpClientRequestAdapter(new AnonymousAuthenticationProvider(), httpClient: http);
         return async (number, ct) =>
         {
-            var request = new RequestInformation { HttpMethod = Microsoft.Kiota.Abstractions.Method.GET, URI = new(_address, $"/orders/{number}") };
+            var request =
+                new RequestInformation { HttpMethod = Microsoft.Kiota.Abstractions.Method.GET, URI = new(_address, $"/orders/{number}") };
             await (_reads
                 ? DrainAsync(await adapter.SendPrimitiveAsync<Stream>(request, null, ct), ct)
                 : adapter.SendNoContentAsync(request, null, ct));
@@ -155,7 +158,8 @@ public sealed class ClientsLoadTest : ILoadTest
         var client = handler is null ? new FlurlClient($"{_address}") : new FlurlClient(new HttpClient(handler), $"{_address}");
         if (_reads)
         {
-            return async (number, ct) => await DrainAsync(await client.Request("orders", number).GetStreamAsync(cancellationToken: ct), ct);
+            return async (number, ct) =>
+                await DrainAsync(await client.Request("orders", number).GetStreamAsync(cancellationToken: ct), ct);
         }
 
         return (number, ct) => client.Request("orders", number).WithTimeout(_timeout).GetAsync(cancellationToken: ct);

@@ -29,12 +29,13 @@ internal sealed class ChangedRules(RunReport earlier, RunReport later)
     }
 
     /// <summary>Returns null unless only one of the runs is from before 3.0.</summary>
-    public static ChangedRules? Between(RunReport one, RunReport other) => (RunSetup.IsBefore3(one.Setup), RunSetup.IsBefore3(other.Setup)) switch
-    {
-        (true, false) => new(one, other),
-        (false, true) => new(other, one),
-        _ => null,
-    };
+    public static ChangedRules? Between(RunReport one, RunReport other) =>
+        (RunSetup.IsBefore3(one.Setup), RunSetup.IsBefore3(other.Setup)) switch
+        {
+            (true, false) => new(one, other),
+            (false, true) => new(other, one),
+            _ => null,
+        };
 
     /// <summary>Says why the runs can't be compared, or returns null.</summary>
     public string? FindObstacle()
@@ -43,7 +44,8 @@ internal sealed class ChangedRules(RunReport earlier, RunReport later)
         {
             _ when Work(earlier).Any(work => work.OtherClients?.Any(row => !row.OnlyShown) == true) =>
                 "timed the requests of other clients only to their headers",
-            _ when RequestText.OfSteps(earlier).Sum(http => http.Failed) > earlier.Totals.Failed => "let iterations pass with failed requests",
+            _ when RequestText.OfSteps(earlier).Sum(http => http.Failed) > earlier.Totals.Failed =>
+                "let iterations pass with failed requests",
             _ when RequestText.OfSteps(later).Any(http => http.Failures.Any(error => error.Kind == HttpMeasurement.GraphQl)) =>
                 "didn't count GraphQL errors as failed requests",
             _ when earlier.Scenarios.Any(StartsUsersForArrivals) => "let a few of the started users do all the work",

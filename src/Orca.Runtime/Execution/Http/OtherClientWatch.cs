@@ -13,7 +13,8 @@ internal static class OtherClientWatch
     /// <summary>Gets whether .NET raises its events. Its switch for trace headers turns them off for the whole process.</summary>
     public static bool CanSee => AppContext.TryGetSwitch("System.Net.Http.EnableActivityPropagation", out var isOn)
         ? isOn
-        : Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_HTTP_ENABLEACTIVITYPROPAGATION")?.ToUpperInvariant() is not ("0" or "FALSE");
+        : Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_HTTP_ENABLEACTIVITYPROPAGATION")?.ToUpperInvariant()
+            is not ("0" or "FALSE");
 
     /// <summary>Begins to listen, for as long as the process lives.</summary>
     public static void Start() => _ = Events.Value;

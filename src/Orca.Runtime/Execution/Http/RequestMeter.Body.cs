@@ -28,7 +28,8 @@ internal sealed partial class RequestMeter
         lock (Ending)
         {
             // A decoder stops at the end of its data, without asking whether more follows.
-            RecordRead(isComplete: !IsRecorded && (Body!.Bytes == Body.Headers.ContentLength || (Body.Bytes > 0 && Body.IsEncoded && IsWatched)));
+            RecordRead(isComplete: !IsRecorded
+                && (Body!.Bytes == Body.Headers.ContentLength || (Body.Bytes > 0 && Body.IsEncoded && IsWatched)));
         }
     }
 

@@ -26,7 +26,8 @@ internal sealed partial class RequestMeter
             return false;
         }
 
-        var isGraphQl = http.SendsGraphQl || GraphQlResponse.IsAskedFor(_request!.RequestUri!.PathAndQuery, RequestText.SentText(_request));
+        var isGraphQl = http.SendsGraphQl
+            || GraphQlResponse.IsAskedFor(_request!.RequestUri!.PathAndQuery, RequestText.SentText(_request));
         without = isGraphQl ? int.MinValue : without + (endpoint == NameTable.Other ? 0 : 1);
         return isGraphQl && !_expected.ContainsGraphQl;
     }

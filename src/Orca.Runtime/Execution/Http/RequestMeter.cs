@@ -58,7 +58,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     /// <summary>Gets whether another client sends the requests, with its own connections and timeout.</summary>
     public bool IsWatched { get; init; }
 
-    /// <summary>Gets whether such a request goes to another host than the target. It then has a row of its own, and fails nothing.</summary>
+    /// <summary>Gets whether such a request goes to another host than the target. It has its own row, and fails nothing.</summary>
     public bool IsOfOtherHost { get; private set; }
 
     public bool IsRecorded => _isRecorded != 0;
@@ -322,7 +322,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     }
 
     /// <summary>Returns how long a read of the body may wait, or null. A read with the request's own token is the client's, whose timeout still runs.</summary>
-    public TimeSpan? MaxSilence(CancellationToken ct) => IsClients(ct) || IsOpenEnded || TimeLimit == Timeout.InfiniteTimeSpan ? null : TimeLimit;
+    public TimeSpan? MaxSilence(CancellationToken ct) =>
+        IsClients(ct) || IsOpenEnded || TimeLimit == Timeout.InfiniteTimeSpan ? null : TimeLimit;
 
     public void Close() => (_request, _response, _counted, Body, Messages, Trace, _ct) = (null, null, null, null, null, null, default);
 

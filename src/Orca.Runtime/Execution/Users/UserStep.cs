@@ -143,7 +143,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     /// <summary>Counts the responses in it whose body the test has yet to read.</summary>
     public void CountOpenBody(int change) => Interlocked.Add(ref _openBodies, change);
 
-    /// <summary>Fails one use of the step by a request, also if it has ended. Returns false if the step is in another use by now.</summary>
+    /// <summary>Fails one use of the step by a request, also if it has ended. Returns false if it is in another use by now.</summary>
     public bool TryFail(int use, StatusFailure failure)
     {
         if (use != Use)
@@ -168,7 +168,8 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         var time = clock.Nanoseconds(Math.Max(0, now - _began - Activity.ThinkTime(now)));
         var (isCut, kind) = (failure is not null && user.IsCut, _failKind ?? (failure is null ? null : ErrorKind.From(failure)));
         user.Activity.EndStep(this);
-        for (var held = Activity.Working + _openBodies > 0 ? this : null; held is not null; held = held.Parent.HasEnded ? null : held.Parent.Step)
+        var leavesRequests = Activity.Working + _openBodies > 0;
+        for (var held = leavesRequests ? this : null; held is not null; held = held.Parent.HasEnded ? null : held.Parent.Step)
         {
             held.IsHeld = true;
         }

@@ -159,7 +159,8 @@ internal static class FailureRules
     /// <summary>Says how a test expects an outcome. What a user expects ends with its iteration, which background work outlives.</summary>
     public static string NameExpectation(RunOutcome run, string outcome, bool isBackground = false) => (run.Plan.Kind, outcome) switch
     {
-        (TestKind.Code, _) when !isBackground => $"call user.Expect({(outcome is [>= '0' and <= '9', ..] ? outcome : $"\"{outcome}\"")}) first",
+        (TestKind.Code, _) when !isBackground =>
+            $"call user.Expect({(outcome is [>= '0' and <= '9', ..] ? outcome : $"\"{outcome}\"")}) first",
         (TestKind.HttpFile, ['4' or '5', _, _]) =>
             $"add the line '> {{% client.assert(response.status < 400 || response.status === {outcome}) %}}' below the request",
         _ => $"add --set http.expect={outcome}",

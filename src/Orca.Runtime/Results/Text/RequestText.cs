@@ -51,7 +51,8 @@ internal static class RequestText
     // A missing response that the test expects has no error.
     private static IEnumerable<(string Kind, long Count)> CountMissing(HttpStatistics http)
     {
-        var errors = http.Errors.Where(error => http.Broken > 0 && !HttpMeasurement.IsStatus(error.Kind) && error.Kind != HttpMeasurement.GraphQl);
+        var errors = http.Errors.Where(error =>
+            http.Broken > 0 && !HttpMeasurement.IsStatus(error.Kind) && error.Kind != HttpMeasurement.GraphQl);
         return errors.Select(error => (error.Kind, error.Count)).Append(("no response", http.Broken - errors.Sum(error => error.Count)));
     }
 

@@ -4,7 +4,7 @@ using Orca.Results.Facts;
 
 namespace Orca.Results.Thresholds;
 
-/// <summary>Finds the thresholds that name an endpoint of other clients on another host. They have the statistics of any endpoint.</summary>
+/// <summary>Finds the thresholds that name an endpoint of other clients on another host.</summary>
 internal static class OtherClientThresholds
 {
     /// <summary>Returns measurements with only the endpoint of other clients that a threshold means, or null if it means none.</summary>

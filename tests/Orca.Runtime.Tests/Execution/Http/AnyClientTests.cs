@@ -70,7 +70,8 @@ public abstract class AnyClientTests : IAsyncLifetime
         }, iterations: 2);
 
         var row = Assert.Single(measured.Endpoints).Value;
-        Assert.All([measured.Errors, measured.Steps["outer"].Errors, measured.Steps["call"].Errors], errors => Assert.Equal($"{kind}×1", errors.Text()));
+        Assert.All([measured.Errors, measured.Steps["outer"].Errors, measured.Steps["call"].Errors],
+            errors => Assert.Equal($"{kind}×1", errors.Text()));
         Assert.Equal((2, 2, 2, 1), (_log.Count, row.Http.Requests, row.Times.Count, row.Http.Failed));
     }
 
@@ -95,7 +96,8 @@ public abstract class AnyClientTests : IAsyncLifetime
             var first = await user.StepAsync("open", ct => http.GetStreamAsync("/chunked/cut", ct));
             var second = await user.StepAsync("open", ct => http.GetStreamAsync("/chunked/cut", ct));
             _proceed.Release(2);
-            await Assert.ThrowsAnyAsync<IOException>(() => Task.WhenAll(first.CopyToAsync(Stream.Null, Ct), second.CopyToAsync(Stream.Null, Ct)));
+            await Assert.ThrowsAnyAsync<IOException>(
+                () => Task.WhenAll(first.CopyToAsync(Stream.Null, Ct), second.CopyToAsync(Stream.Null, Ct)));
         });
 
         Assert.Equal((0, 2), measured.Steps["open"].Outcomes);
@@ -175,6 +177,8 @@ public abstract class AnyClientTests : IAsyncLifetime
                 await left;
             }
 
+            // A new handler of .NET starts its first request on another thread, maybe after the step has ended.
+            await http.GetAsync("/", Ct);
             await user.StepAsync("outer", async _ => await user.StepAsync("call", _ =>
             {
                 left = user.Iteration == 0 ? Task.WhenAll(http.GetAsync("/held/500", Ct), http.GetAsync("/held/500", Ct)) : left;
@@ -239,7 +243,8 @@ public abstract class AnyClientTests : IAsyncLifetime
            select $"{row.Key}: {responses}{(row.Value.Http.Failed > 0 ? $", {row.Value.Http.Failed} failed" : "")}",
     ];
 
-    private Task<ScenarioMeasurement> RunAsync(Func<VirtualUser, HttpClient, Task> run, HttpSettings? settings = null, int iterations = 1) =>
+    private Task<ScenarioMeasurement> RunAsync(
+        Func<VirtualUser, HttpClient, Task> run, HttpSettings? settings = null, int iterations = 1) =>
         HttpRun.RunAsync(_server.Address(), (user, _) => run(user, _shared ?? user.Http), settings, iterations, setUp: context =>
         {
             _shared = CreateClient(context);
@@ -291,7 +296,8 @@ public abstract class AnyClientTests : IAsyncLifetime
                 body = Compress(body, 'b');
                 break;
             default:
-                response.ContentLength = path.StartsWith("/chunked", StringComparison.Ordinal) ? null : body.Length * (path == "/cut" ? 2 : 1);
+                response.ContentLength = path.StartsWith("/chunked", StringComparison.Ordinal) ? null
+                    : body.Length * (path == "/cut" ? 2 : 1);
                 break;
         }
 

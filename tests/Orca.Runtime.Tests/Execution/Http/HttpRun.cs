@@ -54,7 +54,8 @@ internal static class HttpRun
     }
 
     /// <summary>Runs one iteration that must run to its end, and fail exactly if a request does.</summary>
-    public static async Task<ScenarioMeasurement> SurviveAsync(Uri target, Func<VirtualUser, CancellationToken, Task> run, HttpSettings? http = null)
+    public static async Task<ScenarioMeasurement> SurviveAsync(
+        Uri target, Func<VirtualUser, CancellationToken, Task> run, HttpSettings? http = null)
     {
         var measured = await RunAsync(target, run, http);
         var failed = Math.Sign(measured.Requests.Sum(requests => requests.Failed));

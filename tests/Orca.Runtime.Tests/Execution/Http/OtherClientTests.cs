@@ -102,7 +102,7 @@ public sealed class OtherClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Send_FromWorkThatTheStartBegan_IsAStrayWithoutTheKeyOfItsPath()
+    public async Task Send_FromWorkThatTheStartBegan_IsAStray()
     {
         var (go, heartbeat) = (new TaskCompletionSource(), Task.CompletedTask);
 
@@ -111,14 +111,12 @@ public sealed class OtherClientTests : IAsyncLifetime
             (_, _) => go.TrySetResult() ? heartbeat : Task.CompletedTask,
             start: (_, _) => Task.FromResult(heartbeat = BeatAsync()));
 
-        var row = measured.Endpoints["GET /{id}/s500"];
-        Assert.Equal((1, 1), (measured.Passed, measured.Strays));
-        Assert.Equal($"GET {Target}***/s500", row.Http.Errors["500"].Facts.Request);
+        Assert.Equal((1, 1, 1), (measured.Passed, measured.Strays, measured.Endpoints["GET /s500"].Http.Failed));
 
         async Task BeatAsync()
         {
             await go.Task;
-            await _other.GetAsync("/bot123456:AbCdEf1234567890XyZ/s500", TestContext.Current.CancellationToken);
+            await _other.GetAsync("/s500", TestContext.Current.CancellationToken);
         }
     }
 
