@@ -76,8 +76,8 @@ internal sealed partial class CaseGenerator
         var target = beacon.Deadline is not null ? run.Target with { Hangs = true }
             : run.Target.Failing == "*" ? run.Target
             : run.Target with { Failing = $"{run.Target.Failing} {beacon.Path}" };
-        return run.With(script => script with { Acts = Change(script.Acts, get => ReferenceEquals(get, last) ? [get, beacon] : [get]) })
-            with { Target = target };
+        return (run with { Target = target })
+            .With(script => script with { Acts = Change(script.Acts, get => ReferenceEquals(get, last) ? [get, beacon] : [get]) });
     }
 
     private static ImmutableArray<Act> Change(ImmutableArray<Act> acts, Func<Get, Act[]> change) =>
