@@ -63,7 +63,7 @@ public sealed class DiagnosticsPackageTests : IDisposable
         var ended = await RunAsync(CreateWithoutPackage(), "--diagnose");
 
         Assert.Equal(ExitCode.BadInput, ended.ExitCode);
-        Assert.StartsWith("A diagnosis needs the package Orca.Diagnostics 2.", Assert.Single(ended.Error.TrimEnd().Split('\n')));
+        Assert.StartsWith("A diagnosis needs the package Orca.Diagnostics 3.", Assert.Single(ended.Error.TrimEnd().Split('\n')));
     }
 
     [Fact]

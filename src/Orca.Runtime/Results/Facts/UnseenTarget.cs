@@ -22,7 +22,8 @@ internal static class UnseenTarget
 
         if (FindOtherHost(run) is null)
         {
-            return run.Plan.HasGivenTarget && run.Judged.Swarm is { Passed: > 0, Unwatched: 0 };
+            // A generator that ran out of something may not have got that far.
+            return run.Plan.HasGivenTarget && run.Judged.Swarm is { Passed: > 0, Unwatched: 0 } && run.MachineLimits.Count == 0;
         }
 
         var elsewhere = run.Failed.SelectMany(work => work.FindOthersWithoutLimit()).ToList();
