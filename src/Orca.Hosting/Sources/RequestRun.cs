@@ -36,6 +36,11 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             return new($"'{misplaced.Name}' needs a .http file. {advice}");
         }
 
+        if (kind is not (RunSourceKind.Url or RunSourceKind.HttpFile) && parsed.IsOff(FailOnGraphQlErrors))
+        {
+            return new($"'{FailOnGraphQlErrors.Name}' is for a URL or a .http file. Use --set http.expect=graphql.");
+        }
+
         (CommandOption[] unfit, var why) = kind switch
         {
             RunSourceKind.Url => ([RunOptions.Environment], "needs a plan or a .http file. Leave it out."),

@@ -46,7 +46,7 @@ public sealed class EveryOptionTests
         new("--login probe-login.http", "probe-login"),
         new("--renew-login", "finds no token"),
         new("--data probe-data.csv", "probe-data"),
-        new("--fail-on-graphql-errors", "finds no GraphQL"),
+        new("--fail-on-graphql-errors false", @"""expect"":\s*\[\s*""graphql"""),
         new("--scenario probe-scenario", "probe-scenario"),
         new("--target probe-target", "probe-target"),
         new("--quorum 98765", "98,?765"),
