@@ -31,7 +31,8 @@ async function sendInParts(client, response, isCut) {
   const type = { grpc: 'application/grpc', wcf: 'text/xml; charset=utf-8' }[client] ?? 'application/json';
   const body = client === 'grpc' ? Buffer.alloc(5) : Buffer.from(client === 'wcf' ? pong : '{ "name": "tea" }');
   const length = faults === 'large' ? gigabyte : body.length;
-  const headers = { 'content-type': type, 'x-elastic-product': 'Elasticsearch', etag: '"1"' };
+  // The AWS SDK takes a tag without a hyphen for the body's MD5.
+  const headers = { 'content-type': type, 'x-elastic-product': 'Elasticsearch', etag: '"1-1"' };
   response.writeHead(200, client === 'grpc' ? headers : { ...headers, 'content-length': length });
   if (faults === 'large') {
     await pipeline(Array(gigabyte / megabyte.length).fill(megabyte), response);
