@@ -35,7 +35,7 @@ _ = job switch
     "rejected" => test.Scenario("app", load, (user, ct) => user.Http.PostAsJsonAsync("/login", new { mail = "load@example.com", password }, ct)),
     "gone" => test.Scenario("app", load, async (user, ct) =>
     {
-        // As a test for Orca 2.0 does it, without Expect.
+        // A check excuses no status.
         using var response = await user.Http.GetAsync("/tags/9", ct);
         user.Check("gone", response.StatusCode == HttpStatusCode.NotFound);
     }),
