@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using Microsoft.Extensions.Configuration.UserSecrets;
 
 namespace Orca.Hosting.Services;
 
@@ -10,7 +9,6 @@ internal sealed partial class BaselineSettings
 {
     private const int MostNamed = 5;
     private const string ToKeep = "'--baseline-settings keep' to compare the settings too.";
-    private const string ToReplace = "Set it for both builds with --service-env";
 
     // By path, with null for a file to delete.
     private readonly SortedDictionary<string, byte[]?> _files = new(StringComparer.Ordinal);
@@ -41,15 +39,6 @@ internal sealed partial class BaselineSettings
 
         var copied = changes.Where(change => IsCopied(change, service.BaselineSettings)).ToList();
         var kept = changes.Except(copied).ToList();
-        if (kept.Count > 0 && service is { HasCommand: true, BaselineSettings: not SettingsChoice.Keep })
-        {
-            List<ChangedText> ofSecrets = secrets is not null && kept.Contains(secrets.Change) ? [secrets.Read()] : [];
-            if (await FindOtherDatabaseAsync(git, git, commit, copied, ofSecrets, service, ct).ConfigureAwait(false) is { } other)
-            {
-                return other with { Advice = $"{ToReplace}, or add '--baseline-settings copy' to use your settings, or {ToKeep}" };
-            }
-        }
-
         var settings = new BaselineSettings
         {
             Note = kept is [] ? null : $"The builds differ in {Name(kept)}.",
@@ -78,7 +67,7 @@ internal sealed partial class BaselineSettings
         var found = await GitRepository.FindAsync(Path.GetDirectoryName(file)!, ct).ConfigureAwait(false);
         if (service.BaselineSettings == SettingsChoice.Keep || !found.TryGet(out var git, out _))
         {
-            return null;
+            return CheckDatabase(top: null);
         }
 
         try
@@ -86,11 +75,23 @@ internal sealed partial class BaselineSettings
             var changes = await new SettingsFiles(service.HasCommand).ListChangesAsync(git, "HEAD", ct).ConfigureAwait(false);
             return changes.FindAll(IsLacking) is [_, ..] edits
                 ? Reject(edits, $"Make the same changes in that checkout, or add {ToKeep}")
-                : await CheckCommitsAsync(git, changes, mirrored, service, ct).ConfigureAwait(false);
+                : CheckDatabase(git.Root);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return new($"Orca can't read a settings file: {e.Message}") { Advice = $"Fix that, or add {ToKeep}" };
+        }
+
+        // Both sides reach up as far as their folders have the same names, and one further, but not out of the repository.
+        Problem? CheckDatabase(string? top)
+        {
+            var (own, other) = (Directory.GetParent(file)!, Directory.GetParent(mirrored)!);
+            while (own.FullName != top && own.Name == other.Name && own.Parent is not null && other.Parent is not null)
+            {
+                (own, other) = (own.Parent, other.Parent);
+            }
+
+            return DatabaseGuard.Check(new(other.FullName, mirrored), new(own.FullName, file), service);
         }
 
         bool IsLacking(SettingsChange change)
@@ -98,12 +99,15 @@ internal sealed partial class BaselineSettings
             var own = Path.Combine(git.Root, change.Path);
             var other = Path.GetFullPath(Path.GetRelativePath(Path.Combine(git.Root, git.Prefix), own), Path.GetDirectoryName(mirrored)!);
 
-            // If both checkouts have an ignored file, the user has set up each.
+            // An ignored file can differ, except in its database.
             return change.State == SettingsState.Ignored
                 ? service.HasCommand && !File.Exists(other)
                 : HashOf(Read(own)) != HashOf(Read(other));
         }
     }
+
+    /// <summary>Returns the <c>UserSecretsId</c> in the text of a project, or an empty text.</summary>
+    public static string FindSecretsId(string project) => SecretsId().Match(project).Value;
 
     public void CopyTo(string checkout)
     {
@@ -133,59 +137,6 @@ internal sealed partial class BaselineSettings
         return copied is [] ? null : $"Both builds used your {Name(copied)}, so the committed change there wasn't compared. {advice}";
     }
 
-    // A file that the user has edited in either checkout is set up on purpose.
-    private static async Task<Problem?> CheckCommitsAsync(
-        GitRepository git, List<SettingsChange> own, string mirrored, ServiceSettings service, CancellationToken ct)
-    {
-        var found = await GitRepository.FindAsync(Path.GetDirectoryName(mirrored)!, ct).ConfigureAwait(false);
-        if (!service.HasCommand || !found.TryGet(out var other, out _) || other.Prefix != git.Prefix)
-        {
-            return null;
-        }
-
-        var edited = await new SettingsFiles(prepares: true).ListChangesAsync(other, "HEAD", ct).ConfigureAwait(false);
-        var problem = await FindOtherDatabaseAsync(git, other, "HEAD", [.. own, .. edited], [], service, ct).ConfigureAwait(false);
-        return problem is null ? null : problem with { Advice = $"{ToReplace}, or change it in that checkout, or add {ToKeep}" };
-    }
-
-    // Compares the last commit of the working tree with the baseline's, except for the settled files.
-    private static async Task<Problem?> FindOtherDatabaseAsync(
-        GitRepository git,
-        GitRepository baseline,
-        string commit,
-        List<SettingsChange> settled,
-        List<ChangedText> changed,
-        ServiceSettings service,
-        CancellationToken ct)
-    {
-        var files = new SettingsFiles(prepares: true);
-        var before = await files.ListStoredAsync(baseline, commit, ct).ConfigureAwait(false);
-        var after = await files.ListStoredAsync(git, "HEAD", ct).ConfigureAwait(false);
-        var paths = before.Keys.Union(after.Keys).Except(settled.Select(change => change.Path));
-        foreach (var path in paths.Where(path => before.GetValueOrDefault(path)?.Id != after.GetValueOrDefault(path)?.Id))
-        {
-            changed.Add(new(path, await ReadAsync(before, path).ConfigureAwait(false), await ReadAsync(after, path).ConfigureAwait(false)));
-        }
-
-        var setting = await ConnectionStrings.FindDifferenceAsync(changed, ReadAllAsync, service.Variables.Keys).ConfigureAwait(false);
-        var command = service.Prepare is null ? "--seed" : "--prepare";
-        return setting is null ? null : new($"The baseline has another value for {setting}, so {command} could change another database.");
-
-        Task<string> ReadAsync(Dictionary<string, StoredFile> stored, string path) =>
-            stored.GetValueOrDefault(path)?.ReadAsync(ct) ?? Task.FromResult("");
-
-        async Task<List<string>> ReadAllAsync()
-        {
-            List<string> texts = [];
-            foreach (var file in before.Values)
-            {
-                texts.Add(await file.ReadAsync(ct).ConfigureAwait(false));
-            }
-
-            return texts;
-        }
-    }
-
     // 'dotnet user-secrets init' edits the project. The baseline must get that ID, but none of the project's other changes.
     private static async Task<OtherSecrets?> FindOtherSecretsAsync(
         GitRepository git, string commit, ServiceProject project, CancellationToken ct)
@@ -203,7 +154,7 @@ internal sealed partial class BaselineSettings
         var state = SecretsId().Match(head).Value == id ? SettingsState.Committed : SettingsState.Uncommitted;
         var edited = old.Insert(end, $"<PropertyGroup><UserSecretsId>{id}</UserSecretsId></PropertyGroup>");
         var oldId = SecretsId().Match(old).Value;
-        return new(new(path, state, SecretsId().Match(head).Value != oldId), Encoding.UTF8.GetBytes(edited), oldId, id);
+        return new(new(path, state, SecretsId().Match(head).Value != oldId), Encoding.UTF8.GetBytes(edited));
     }
 
     private static Problem Reject(List<SettingsChange> edits, string advice) =>
@@ -219,14 +170,5 @@ internal sealed partial class BaselineSettings
     [GeneratedRegex("(?<=<UserSecretsId>)[^<]*")]
     private static partial Regex SecretsId();
 
-    private sealed record OtherSecrets(SettingsChange Change, byte[] Project, string OldId, string NewId)
-    {
-        public ChangedText Read() => new($"the user secrets of {Change.Path}", Read(OldId), Read(NewId));
-
-        private static string Read(string id)
-        {
-            var file = id is "" || id.IndexOfAny(Path.GetInvalidFileNameChars()) >= 0 ? null : PathHelper.GetSecretsPathFromSecretsId(id);
-            return File.Exists(file) ? File.ReadAllText(file) : "";
-        }
-    }
+    private sealed record OtherSecrets(SettingsChange Change, byte[] Project);
 }

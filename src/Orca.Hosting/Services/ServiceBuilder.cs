@@ -83,6 +83,11 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
             return problems;
         }
 
+        if (!(await CheckOutAsync(git, commit, files, ct).ConfigureAwait(false)).TryGet(out var checkout, out problems))
+        {
+            return problems;
+        }
+
         say($"Comparing the working tree with commit {commit}. {SameDatabase} {files.Note}".TrimEnd());
         var current = await GitRepository.FindAsync(Environment.CurrentDirectory, ct).ConfigureAwait(false);
         var here = current.TryGet(out var around, out _) && around.Root == git.Root ? around.Prefix : "";
@@ -100,39 +105,54 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
             return problems;
         }
 
-        built = await BuildCommitAsync(git, commit, files, here, candidate.Program, ct).ConfigureAwait(false);
+        built = await BuildCommitAsync(git, commit, checkout, files, here, candidate.Program, ct).ConfigureAwait(false);
         return built.TryGet(out var baseline, out problems) ? new ComparedBuilds(baseline, candidate, changes, difference) : problems;
     }
 
-    private async Task<Outcome<ServiceBuild>> BuildCommitAsync(
-        GitRepository git, BaselineCommit commit, BaselineSettings files, string here, ServiceProgram candidate, CancellationToken ct)
+    private async Task<Outcome<Checkout>> CheckOutAsync(
+        GitRepository git, BaselineCommit commit, BaselineSettings files, CancellationToken ct)
     {
-        var title = $"{project.Name} at {commit.ShortId}";
-        var cached = _slot!.Find(files.Hash);
-
         // Docker Compose names a project after its folder.
-        var checkout = cached?.Checkout ?? Path.Combine(_slot.Clear(), Path.GetFileName(git.Root));
-        say(cached is null ? $"Building {title}" : $"{title} is already built.");
-        if (cached is null && await new GitClone(git, checkout).CheckOutAsync(commit.Id, ct).ConfigureAwait(false) is { } problem)
+        var cached = _slot!.Find(files.Hash);
+        var folder = cached?.Checkout ?? Path.Combine(_slot.Clear(), Path.GetFileName(git.Root));
+        if (cached is null && await new GitClone(git, folder).CheckOutAsync(commit.Id, ct).ConfigureAwait(false) is { } problem)
         {
             return problem;
         }
 
         var path = git.Prefix + Path.GetFileName(project.FullPath);
-        var old = new ServiceProject(Path.GetFullPath(path, checkout));
-        if (!File.Exists(old.FullPath))
+        var checkout = new Checkout(folder, Path.GetFullPath(path, folder));
+        if (!File.Exists(checkout.Project))
         {
             return new Problem($"Commit {commit} has no {path}.") { Advice = "Compare with a revision that has the service at this path." };
         }
 
+        files.CopyTo(folder);
+        return DatabaseGuard.Check(checkout, new(git.Root, project.FullPath), settings) is { } other
+            ? other with { Advice = $"{other.Advice} To give the baseline your settings, add '--baseline-settings copy'." }
+            : checkout;
+    }
+
+    private async Task<Outcome<ServiceBuild>> BuildCommitAsync(
+        GitRepository git,
+        BaselineCommit commit,
+        Checkout side,
+        BaselineSettings files,
+        string here,
+        ServiceProgram candidate,
+        CancellationToken ct)
+    {
+        var title = $"{project.Name} at {commit.ShortId}";
+        var checkout = side.Root;
+        var old = new ServiceProject(side.Project);
+        var program = _slot!.Find(files.Hash)?.Program;
+        say(program is null ? $"Building {title}" : $"{title} is already built.");
         var warning = await new GitClone(git, checkout).NameMissingFilesAsync(commit.ShortId, ct).ConfigureAwait(false);
         if (warning is not null)
         {
             say(warning);
         }
 
-        files.CopyTo(checkout);
-        var program = cached?.Program;
         if (program is null && !(await old.BuildAsync(title, project.Folder, ct).ConfigureAwait(false)).TryGet(out program, out var errors))
         {
             return errors;

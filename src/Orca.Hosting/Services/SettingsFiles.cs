@@ -46,29 +46,6 @@ internal sealed partial class SettingsFiles(bool prepares)
         static SettingsChange Ignored(string path) => new(path, SettingsState.Ignored, IsOnBranch: false);
     }
 
-    /// <summary>Lists the settings files of a commit by path, also behind links and in submodules.</summary>
-    public async Task<Dictionary<string, StoredFile>> ListStoredAsync(GitRepository git, string commit, CancellationToken ct)
-    {
-        var tree = await ListTreeAsync(git, commit, ct).ConfigureAwait(false);
-        Dictionary<string, StoredFile> files = [];
-        foreach (var (path, entry) in tree.Where(one => IsSettings(one.Key)))
-        {
-            var link = entry.Mode == Link ? await new StoredFile(git, entry.Id).ReadAsync(ct).ConfigureAwait(false) : null;
-            var target = link is null ? path : Path.GetRelativePath(git.Root, Path.Combine(git.Root, Path.GetDirectoryName(path)!, link));
-            files[path] = new(git, tree.GetValueOrDefault(ToGitPath(target), entry).Id);
-        }
-
-        foreach (var (path, pinned) in ListSubmodules(git, tree))
-        {
-            foreach (var (inner, file) in await ListStoredAsync(new(Path.Combine(git.Root, path), ""), pinned.Id, ct).ConfigureAwait(false))
-            {
-                files[$"{path}/{inner}"] = file;
-            }
-        }
-
-        return files;
-    }
-
     /// <summary>Returns the file that a path names, also through links, or null if there is none.</summary>
     public static string? Resolve(string path)
     {
@@ -160,13 +137,6 @@ internal sealed partial class SettingsFiles(bool prepares)
 /// <param name="State">What git knows of that change.</param>
 /// <param name="IsOnBranch">Whether a commit has changed the file, whatever has happened to it since.</param>
 internal sealed record SettingsChange(string Path, SettingsState State, bool IsOnBranch);
-
-/// <summary>The contents of a file in a commit, by their ID in git.</summary>
-internal sealed record StoredFile(GitRepository Git, string Id)
-{
-    public async Task<string> ReadAsync(CancellationToken ct) =>
-        await Git.ReadAsync(["cat-file", "blob", Id], ct).ConfigureAwait(false) ?? "";
-}
 
 internal enum SettingsState
 {

@@ -1,7 +1,9 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.UserSecrets;
 using Orca.Hosting;
 using Orca.Hosting.Services;
 using Orca.TestKit;
+using Orca.Tests.Tool;
 
 namespace Orca.Tests.Services;
 
@@ -17,6 +19,7 @@ public sealed class BaselineSettingsTests : IDisposable
 
     private readonly TempFolder _folder = new();
     private TestRepository _repository;
+    private string? _checkout;
 
     public BaselineSettingsTests() => _repository = new(_folder, "shop");
 
@@ -96,6 +99,10 @@ public sealed class BaselineSettingsTests : IDisposable
     [InlineData(".env", "A=1\r\nexport DATABASE_URL='postgres://db/DB'\r\n", "DATABASE_URL")]
     [InlineData("compose.yaml", "environment:\n  - ConnectionStrings__Shop=Host=db;Database=DB", "ConnectionStrings__Shop")]
     [InlineData("appsettings.yml", "ConnectionStrings:\n  Shop: Data Source=DB.db", "ConnectionStrings__Shop")]
+    [InlineData("appsettings.ini", "[Data]\nSize=1\n[ConnectionStrings]\nShop=DB", "ConnectionStrings__Shop")]
+    [InlineData("appsettings.json", """{ "ConnectionString": "DB" }""", "ConnectionString")]
+    [InlineData("appsettings.json", """{ "Store": { "File": "DB.sqlite" } }""", "Store__File")]
+    [InlineData(".env", "PGHOST=localhost\nPGDATABASE=DB", "PGDATABASE")]
     [InlineData("app.config", """<connectionStrings><add name="Shop" connectionString="Server=DB" /></connectionStrings>""", "Shop")]
     public async Task ChooseAsync_CommittedConnectionString_StopsACommandUnlessItIsReplaced(string name, string text, string variable)
     {
@@ -104,6 +111,7 @@ public sealed class BaselineSettingsTests : IDisposable
         ServiceSettings[] risky =
         [
             Service(null), new("src") { Seed = "fill" }, Service(null) with { Variables = Service(null).Variables.Add("Other", "a") },
+            Service(null) with { Variables = Service(null).Variables.Add($"Redis__{variable}", "a") },
         ];
         ServiceSettings[] safe =
             [new("src"), Service(SettingsChoice.Keep), Service(null) with { Variables = Service(null).Variables.Add(variable, "a") }];
@@ -123,7 +131,60 @@ public sealed class BaselineSettingsTests : IDisposable
         Assert.DoesNotContain("team", Assert.Single((await ChooseAsync(SettingsChoice.Uncommitted)).Problems).What);
         Assert.Empty((await ChooseAsync(SettingsChoice.Copy)).Problems);
         _folder.Write($"other/{name}", text.Replace("DB", "own"));
+        Assert.NotNull(await CheckFolderAsync(Service(null)));
+        _folder.Write($"other/{name}", text.Replace("DB", "test"));
         Assert.Null(await CheckFolderAsync(Service(null)));
+    }
+
+    // The witness is .NET's own order of files: whatever git knows of them, a side that would get another database stops the command.
+    [Fact]
+    public Task ChooseAsync_FilesInAnyState_NeverLetsTheSidesGetDifferentDatabases() => Seeds.EachAsync(0, 40, async seed =>
+    {
+        string[] layers = ["src/appsettings.json", "src/appsettings.Development.json", "local/appsettings.json"];
+        string?[] databases = [null, "precious", "scratch"];
+        var random = new Random(seed);
+        _repository = new(_folder, $"{seed}");
+        var ignored = layers.Where(_ => random.Next(3) == 0).Select(layer => layer.StartsWith("local") ? "local/" : layer);
+        _repository.Write(".gitignore", string.Join('\n', ignored));
+        Draw();
+        await CommitAsync();
+        await _repository.GitAsync("switch", "--create", "feature");
+        Draw();
+        await _repository.CommitAsync("src/Program.cs", "");
+
+        var isStopped = !(await ChooseAsync(null)).Problems.IsEmpty;
+
+        var (old, now) = (FindDatabase(_checkout!), FindDatabase(_repository.Root));
+        Assert.True(isStopped || old is null || old == now, $"{old} and {now}");
+        Assert.True(!isStopped || layers.Any(layer => ReadDatabase(_checkout!, layer) != ReadDatabase(_repository.Root, layer)));
+
+        void Draw()
+        {
+            foreach (var layer in layers.Where(_ => random.Next(3) > 0))
+            {
+                _repository.Write(layer, random.GetItems(databases, 1)[0] is { } name ? $$"""{ "ConnectionString": "{{name}}" }""" : "{}");
+            }
+        }
+
+        string? FindDatabase(string root) => layers.Select(layer => ReadDatabase(root, layer)).LastOrDefault(name => name is not null);
+
+        static string? ReadDatabase(string root, string layer) =>
+            new ConfigurationBuilder().AddJsonFile(Path.Combine(root, layer), optional: true).Build()["ConnectionString"];
+    });
+
+    [Fact]
+    public async Task Run_BaselineHasItsDatabaseInAnIgnoredFile_StopsBeforeTheCommand()
+    {
+        _repository.Write(".gitignore", "appsettings.json");
+        _repository.Write("src/appsettings.json", """{ "ConnectionString": "precious.db" }""");
+        _repository.Write("shop.http", "GET /");
+        await BranchAsync("src/appsettings.Development.json", "{}", """{ "ConnectionString": "scratch.db" }""");
+        var arguments = $"run shop.http --service src/Shop.csproj --against main --baseline-cache {_folder.At("cache")}".Split(' ');
+
+        var ended = await OrcaProcess.RunAsync(_repository.Root, [.. arguments, "--prepare", $"echo > {_folder.At("reset")}"]);
+
+        Assert.Contains("another value for ConnectionString in src/appsettings.Development.json", ended.Error);
+        Assert.Equal((ExitCode.BadInput, false), (ended.ExitCode, File.Exists(_folder.At("reset"))));
     }
 
     [Theory]
@@ -263,18 +324,29 @@ public sealed class BaselineSettingsTests : IDisposable
 
     private Task<Outcome<BaselineSettings>> ChooseAsync(SettingsChoice? choice) => ChooseForAsync(Service(choice));
 
-    private Task<Outcome<BaselineSettings>> ChooseForAsync(ServiceSettings service) =>
-        BaselineSettings.ChooseAsync(Git, "main", new(Path.Combine(_repository.Root, "src", "Shop.csproj")), service, Ct);
+    private async Task<Outcome<BaselineSettings>> ChooseForAsync(ServiceSettings service)
+    {
+        var chosen = await BaselineSettings.ChooseAsync(Git, "main", new(SideOf(_repository.Root).Project), service, Ct);
+        if (!chosen.TryGet(out var settings, out _))
+        {
+            return chosen;
+        }
+
+        _checkout = _folder.At(Path.GetRandomFileName());
+        await _repository.GitAsync("clone", "--recurse-submodules", "--branch", "main", ".", _checkout);
+        settings.CopyTo(_checkout);
+        return DatabaseGuard.Check(SideOf(_checkout), SideOf(_repository.Root), service) is { } other ? other : chosen;
+
+        static Checkout SideOf(string root) => new(root, Path.Combine(root, "src", "Shop.csproj"));
+    }
 
     private Task<Problem?> CheckFolderAsync(ServiceSettings service) => BaselineSettings.CheckFolderAsync(
         _folder.At("shop", "src", "Shop.csproj"), _folder.At("other", "src", "Shop.csproj"), service, Ct);
 
     private async Task<string?> ReadInBaselineAsync(SettingsChoice choice, string name)
     {
-        var checkout = _folder.At(Path.GetRandomFileName());
-        await _repository.GitAsync("clone", "--recurse-submodules", "--branch", "main", ".", checkout);
-        Workshop.Good(await ChooseAsync(choice)).CopyTo(checkout);
-        var file = Path.Combine(checkout, name);
+        Workshop.Good(await ChooseAsync(choice));
+        var file = Path.Combine(_checkout!, name);
         return File.Exists(file) ? await File.ReadAllTextAsync(file, Ct) : null;
     }
 }
