@@ -211,8 +211,9 @@ public sealed class HistoryTests : HostedDashboard
             Write($"{i}", RunReportJson.Write(Sample with { RunId = $"{i}", Plan = plan }));
         }
 
-        var trends = (await GetAsync("api/history"))["histories"]!.AsArray().Select(history => $"{history!["variant"]}");
-        Assert.Equal(["http://shop:5000", "http://shop:5001"], trends.Order());
+        var trends = (await GetAsync("api/history"))["histories"]!.AsArray()
+            .Select(history => $"{history!["variant"]}: {history["runs"]}");
+        Assert.Equal(["http://shop:5000: 2", "http://shop:5001: 3"], trends.Order());
         Assert.Contains(">5 runs in 2 variants<", await Client.GetStringAsync("./", Ct), StringComparison.Ordinal);
     }
 

@@ -155,11 +155,51 @@ public sealed class HistoryCommandTests : IDisposable
         Write(10, 21, Other);
         await AssertAsync(ExitCode.Failed, "nightly (rate 20)", "--check");
 
-        Write(22, 22, Other);
-        await AssertAsync(ExitCode.Passed, "became slower", "--check");
+        Write(21, 21, run => Other(run) with { RunId = "retry", StartTime = run.EndTime.AddHours(6) });
+        await AssertAsync(ExitCode.Failed, "FAILED: shop/step 03 became slower", "--check");
+
+        Write(22, 23, Other);
+        await AssertAsync(ExitCode.Passed, "nightly (rate 10) no longer runs", "--check");
 
         static RunReport Other(RunReport run) =>
             Make(1) with { RunId = $"{run.RunId}b", StartTime = run.EndTime, Plan = CreatePlan(rate: 20) };
+    }
+
+    [Fact]
+    public async Task Check_RetryLongAfterRunsInQuickSuccession_StillFailsForTheOtherVariant()
+    {
+        var start = Make(1).StartTime!.Value;
+        foreach (var round in Enumerable.Range(10, 12))
+        {
+            Write(round, round, run => run with { StartTime = start.AddMinutes(2 * round) });
+            Write(1, 1, run => run with { RunId = $"b{round}", StartTime = start.AddMinutes((2 * round) + 1), Plan = CreatePlan(rate: 20) });
+        }
+
+        Write(1, 1, run => run with { RunId = "retry", StartTime = start.AddHours(5), Plan = CreatePlan(rate: 20) });
+
+        await AssertAsync(ExitCode.Failed, "FAILED: shop/step 03 became slower", "--check");
+    }
+
+    [Theory]
+    [InlineData(6, 21, ExitCode.Failed, "FAILED: shop/step 03 became slower in nightly (")]
+    [InlineData(17, 21, ExitCode.Invalid, "has too few runs")]
+    [InlineData(2, 15, ExitCode.Passed, "PASSED")]
+    [InlineData(22, 33, ExitCode.Passed, "nightly (https://shop.test) no longer runs")]
+    public async Task Check_PackageOrTeamWasRenamed_JudgesTheNewOne(int renamed, int last, int exitCode, string text)
+    {
+        Func<RunReport, string, RunReport>[] renames =
+        [
+            (run, name) => run with { Packages = [new(name, "1.0.0", "hash")] },
+            (run, name) => run with { Team = name },
+        ];
+        foreach (var rename in renames)
+        {
+            Write(1, renamed - 1, run => rename(run, "old"));
+            Write(renamed, last, run => rename(run, "new"));
+
+            await AssertAsync(exitCode, text, Name, "--check");
+            await AssertAsync(exitCode, text, "--check");
+        }
     }
 
     [Theory]

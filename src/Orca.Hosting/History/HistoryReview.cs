@@ -27,9 +27,10 @@ internal sealed class HistoryReview(RunCatalog catalog)
 
         var review = new HistoryReview(catalog);
         review._problems.Add(all.Problem);
+        var plans = runs.ToLookup(run => run.Summary.Name);
         foreach (var ofTest in runs.GroupBy(run => run.Test))
         {
-            await review.AddAsync(ofTest, ct);
+            await review.AddAsync(ofTest, [.. plans[ofTest.First().Summary.Name]], ct);
         }
 
         return review;
@@ -78,9 +79,9 @@ internal sealed class HistoryReview(RunCatalog catalog)
             return new Problem("The history has no finished runs.");
         }
 
-        var isName = all.Exists(run => run.Test == test);
+        var isName = all.Exists(IsNamed);
         var ofPackage = all.Where(run => run.Summary.Package == test).Select(run => run.Test).ToHashSet();
-        var ofTest = all.FindAll(run => test is null || (isName ? run.Test == test : ofPackage.Contains(run.Test)));
+        var ofTest = all.FindAll(run => test is null || (isName ? IsNamed(run) : ofPackage.Contains(run.Test)));
         if (ofTest.Count == 0)
         {
             return Reject("test", test!, all.Select(run => run.Test));
@@ -88,6 +89,9 @@ internal sealed class HistoryReview(RunCatalog catalog)
 
         var ofBranch = ofTest.FindAll(run => branch is null || run.Branch == branch);
         return ofBranch.Count == 0 ? Reject("branch", branch!, ofTest.Select(run => run.Branch)) : ofBranch;
+
+        // A plan has a history for each package and team that has run it.
+        bool IsNamed(FinishedRun run) => run.Test == test || run.Summary.Name == test;
     }
 
     private static Problem Reject(string kind, string name, IEnumerable<string?> names)
@@ -116,24 +120,28 @@ internal sealed class HistoryReview(RunCatalog catalog)
         return pauses.Count > 0 && newest.Summary.Time - recent[0] > OverdueAfter * pauses.Max();
     }
 
-    private async Task AddAsync(IGrouping<string, FinishedRun> test, CancellationToken ct)
+    private async Task AddAsync(IGrouping<string, FinishedRun> test, List<FinishedRun> ofPlan, CancellationToken ct)
     {
         var branch = TestHistory.FindMainBranch(test);
         var runs = test.Where(run => run.Branch == branch).ToList();
         var latest = runs[0];
-        if (test.TakeWhile(run => run.Branch != branch).Count() is > 0 and var later)
+        var ofBranch = ofPlan.FindAll(run => run.Branch == branch);
+        if (ofPlan.TakeWhile(run => run.Branch != branch).Count() is > 0 and var later && latest == ofBranch[0])
         {
-            (HaveStopped(runs, test.First()) ? _doubts : _remarks).Add($"The compared runs of {test.Key} end with {latest.Summary.Id}. "
+            (HaveStopped(ofBranch, ofPlan[0]) ? _doubts : _remarks).Add($"The compared runs of {test.Key} end with {latest.Summary.Id}. "
                 + $"Orca left out {Figures.Count(later, "later run")} with another branch or none: check their tag, or use --branch.");
         }
 
-        // A job can run several variants in turn. The last runs of one that it no longer runs must not fail it forever.
-        var previous = runs.FindIndex(1, run => run.Load == latest.Load);
-        var current = runs.Take(Math.Max(1, previous)).Where(run => run == latest || run.Load is not null)
-            .DistinctBy(run => run.Load).ToList();
+        // A job can run several variants in turn. One that it no longer runs, or whose package was renamed, must not fail it forever.
+        var variants = runs.Where(run => run == latest || run.Load is not null).GroupBy(run => run.Load, (_, same) => same.ToList()).ToList();
+        var running = variants.FindAll(same => !HaveStopped(same.Count > 1 ? same : ofBranch[ofBranch.IndexOf(same[0])..], ofBranch[0]));
+
+        // Runs in quick succession have no rhythm that could show an end, so a change counts for at least a day.
+        var current = variants.Where(same => running.Contains(same) || ofBranch[0].Summary.Time - same[0].Summary.Time < TimeSpan.FromDays(1))
+            .Select(same => same[0]).ToList();
 
         // One run by hand with another load doesn't make the check undecided.
-        var regular = current.FindAll(run => run == latest || runs.Count(other => other.Load == run.Load) > 1);
+        var regular = running.Where(same => same[0] == ofBranch[0] || same.Count > 1).Select(same => same[0]).ToList();
         foreach (var run in regular.Where(run => run.Flaw is not null))
         {
             var name = run == latest ? test.Key : $"a variant of {test.Key}";
@@ -148,6 +156,8 @@ internal sealed class HistoryReview(RunCatalog catalog)
             _problems.Add(found.Problem);
             if (!current.Exists(run => run.Load == variant.Latest.Load))
             {
+                _remarks.AddRange(found.Changes.Where(change => change.FailsCheck).Take(1)
+                    .Select(_ => $"{test.Key} ({variant.Name}) no longer runs, so the check leaves its changes out."));
                 continue;
             }
 
