@@ -159,8 +159,8 @@ internal static class RunOptions
     public static readonly CommandOption Swarm = new("--swarm", "name", "The name of the swarm, the group of drones that share runs. Default: default.", (options, text) => options.Swarm = text);
     public static readonly CommandOption Tenant = new(
         "--tenant", "name", "A prefix that separates teams who share a Redis server. Default: none.", (options, text) => options.Tenant = text);
-    public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: the defaultPushSource of nuget.config; without one, the leader sends the test.");
-    public static readonly CommandOption NoPush = new("--no-push", null, "Use no feed: send the test through Redis, to drones with --accept-from-leader.", (options, _) => options.SendPackages = true);
+    public static readonly CommandOption Push = new("--push", "feed", "The feed to push a test to, for the drones of a swarm. Default: none, so the leader sends the test through Redis.");
+    public static readonly CommandOption NoPush = new("--no-push", null, "Send a package from a feed through Redis too, to drones with --accept-from-leader.", (options, _) => options.SendPackages = true);
     public static readonly CommandOption Cache = new("--cache", "folder", "The folder that packages are kept in. Default: ~/.orca/packages.", (options, text) => options.Cache = text);
     public static readonly CommandOption Out = new("--out -o", "folder", "The folder for reports; each run gets a subfolder. Default: orca-reports.", (options, text) => options.Out = text);
     public static readonly CommandOption Quiet = new("--quiet", null, "Show only the verdict.", (options, _) => options.Console = ConsoleOutput.Verdict);

@@ -69,8 +69,8 @@ internal sealed record PackedProject(string Id, string Version, string Feed)
     public static bool IsPacked(ProjectInputs inputs) =>
         LastPack.Read(GetFeed(inputs.Project, isRelease: true), inputs) is { IsCurrent: true };
 
-    /// <summary>Pushes the package to a feed. Default: the <c>defaultPushSource</c> of <c>nuget.config</c>.</summary>
-    public async Task<Problem?> PushAsync(string? feed, CancellationToken ct) =>
+    /// <summary>Pushes the package to a feed.</summary>
+    public async Task<Problem?> PushAsync(string feed, CancellationToken ct) =>
         FeedPublisher.Open(feed, Environment.CurrentDirectory, Environment.GetEnvironmentVariable(FeedPublisher.KeyVariable))
             .TryGet(out var publisher, out var problems)
             ? await publisher.PushAsync(Package, Console.Error.WriteLine, ct).ConfigureAwait(false)

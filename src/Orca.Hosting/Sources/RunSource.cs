@@ -108,10 +108,6 @@ internal sealed partial record RunSource(RunSourceKind Kind, string Name, string
         return outcome.TryGet(out var packed, out var problems) ? this with { Packed = packed } : problems;
     }
 
-    /// <summary>Whether the drones get its package from a feed, not from the leader. A package file has a real version, so only <c>--push</c> publishes it.</summary>
-    public bool IsPushed(string? feed, bool noPush) =>
-        feed is not null || (!noPush && Kind != RunSourceKind.PackageFile && FeedPublisher.HasDefaultPushSource(Environment.CurrentDirectory));
-
     /// <summary>Sets the plan or package that a leader runs.</summary>
     public OrcaOptions Apply(OrcaOptions options)
     {

@@ -20,34 +20,16 @@ internal sealed class FeedPublisher(PackageSource source, ISettings settings, st
 
     private readonly PackageFeed _feed = new(source);
 
-    /// <summary>Whether <c>nuget.config</c> names a feed to push to. If it can't be read, resolving the package reports that.</summary>
-    public static bool HasDefaultPushSource(string folder)
-    {
-        try
-        {
-            return !string.IsNullOrWhiteSpace(new PackageSourceProvider(Settings.LoadDefaultSettings(folder)).DefaultPushSource);
-        }
-        catch (Exception e) when (PackageFeeds.Unreadable(folder, e) is not null)
-        {
-            return false;
-        }
-    }
-
     /// <summary>Finds the feed to push to.</summary>
-    /// <param name="feed">A folder, an address, or the name of a configured source. Default: the <c>defaultPushSource</c>.</param>
+    /// <param name="feed">A folder, an address, or the name of a configured source.</param>
     /// <param name="root">The folder from which nuget.config files are looked for, upwards.</param>
     /// <param name="key">The API key. Default: the one that nuget.config has on Windows.</param>
-    public static Outcome<FeedPublisher> Open(string? feed, string root, string? key)
+    public static Outcome<FeedPublisher> Open(string feed, string root, string? key)
     {
         try
         {
             var settings = Settings.LoadDefaultSettings(root);
-            if ((feed ?? new PackageSourceProvider(settings).DefaultPushSource) is not { Length: > 0 } named)
-            {
-                return new Problem("The drones can't fetch the test, because there is no feed to push it to.") { Advice = "Add --push FEED, or set defaultPushSource in nuget.config." };
-            }
-
-            var source = PackageFeeds.FindSource(named, root, settings);
+            var source = PackageFeeds.FindSource(feed, root, settings);
             if (PackageFeeds.Check([source], root) is { IsEmpty: false } problems)
             {
                 return problems;

@@ -76,7 +76,7 @@ internal static class ProgramCommand
         var reaching = isSwarm ? Task.Run(() => CommandHost.ReachAsync(parsed, ct), ct) : Task.FromResult<Problem?>(null);
 
         // A wrong address or argument shouldn't cost a pack or a push. Without these, the run itself reports a wrong argument as soon.
-        var isPushed = isSwarm && program.IsPushed(push, parsed.Has(RunOptions.NoPush));
+        var isPushed = isSwarm && push is not null;
         var checksFirst = isSwarm && (isPushed || !PackedProject.IsPacked(inputs.Value));
         if (checksFirst && await reaching.ConfigureAwait(false) is { } unreachable)
         {
@@ -97,7 +97,7 @@ internal static class ProgramCommand
 
         if (isSwarm)
         {
-            if (!(await DeliverAsync(inputs.Value, isPushed, push, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems))
+            if (!(await DeliverAsync(inputs.Value, push, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems))
             {
                 return output.Problems(problems);
             }
@@ -147,14 +147,14 @@ internal static class ProgramCommand
             : output.Problem(new($"{Path.GetFileName(built.Project)} doesn't build.") { Advice = "Fix the errors above." });
     }
 
-    private static async Task<Outcome<PackedProject>> DeliverAsync(ProjectInputs inputs, bool isPushed, string? feed, CancellationToken ct)
+    private static async Task<Outcome<PackedProject>> DeliverAsync(ProjectInputs inputs, string? feed, CancellationToken ct)
     {
         if (!(await PackedProject.PackAsync(inputs, isRelease: true, ct).ConfigureAwait(false)).TryGet(out var packed, out var problems))
         {
             return problems;
         }
 
-        var undelivered = isPushed ? await packed.PushAsync(feed, ct).ConfigureAwait(false) : CheckSending(packed);
+        var undelivered = feed is not null ? await packed.PushAsync(feed, ct).ConfigureAwait(false) : CheckSending(packed);
         return undelivered is null ? packed : undelivered;
     }
 

@@ -53,12 +53,12 @@ public sealed class FeedPublisherTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task PushAsync_DefaultPushSource_SendsItsCredentials()
+    public async Task PushAsync_NamedSource_SendsItsCredentials()
     {
         _server.Credentials = "u:s3cret";
-        _shop.Configure(_server.AsSource(), FeedServer.AsCredentials("s3cret") + """<config><add key="defaultPushSource" value="web" /></config>""");
+        _shop.Configure(_server.AsSource(), FeedServer.AsCredentials("s3cret"));
 
-        Assert.Null(await PushAsync(null));
+        Assert.Null(await PushAsync("web"));
 
         AssertStored(_stored.Path);
     }
@@ -165,13 +165,12 @@ public sealed class FeedPublisherTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(null, "Add --push FEED")]
     [InlineData("wep", "is a folder that does not exist")]
     [InlineData("http://127.0.0.1:1/index.json", "is plain http")]
-    public void Open_NoUsableFeed_SaysWhy(string? feed, string expected) =>
+    public void Open_NoUsableFeed_SaysWhy(string feed, string expected) =>
         Assert.Contains(expected, Workshop.OnlyProblem(FeedPublisher.Open(feed, _shop.Folder, null)).ToString(), StringComparison.Ordinal);
 
-    private Task<Problem?> PushAsync(string? feed, string? key = null) =>
+    private Task<Problem?> PushAsync(string feed, string? key = null) =>
         Workshop.Good(FeedPublisher.Open(feed, _shop.Folder, key)).PushAsync(Path.Combine(_shop.Feed, Package), _lines.Add, TestContext.Current.CancellationToken);
 
     private void AssertStored(string folder) => Assert.Equal(File.ReadAllBytes(Path.Combine(_shop.Feed, Package)), File.ReadAllBytes(Path.Combine(folder, Package)));
