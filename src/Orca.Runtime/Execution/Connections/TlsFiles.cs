@@ -22,7 +22,7 @@ internal static class TlsFiles
         {
             return new Problem($"The plan trusts the certificates in data/{settings.Trust}, but this file can't be read: {e.Message}")
             {
-                Advice = "Put the PEM file into the folder 'data' beside the test.",
+                Advice = "Put a PEM or DER file into the folder 'data' beside the test.",
             };
         }
 
@@ -55,7 +55,7 @@ internal static class TlsFiles
         else if (trust != HttpSettings.TrustMachine)
         {
             options.CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            options.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(Path.Combine(dataFolder, trust));
+            options.CertificateChainPolicy.CustomTrustStore.AddRange(ReadAuthorities(Path.Combine(dataFolder, trust)));
         }
 
         if (OperatingSystem.IsLinux())
@@ -64,6 +64,34 @@ internal static class TlsFiles
             var validate = options.RemoteCertificateValidationCallback ?? new KnownChains(policy, TimeProvider.System).Validate;
             KnownChains.Replace(options, validate);
         }
+    }
+
+    private static X509Certificate2Collection ReadAuthorities(string file)
+    {
+        X509Certificate2Collection authorities = [];
+        authorities.ImportFromPemFile(file);
+        try
+        {
+            return authorities.Count > 0 ? authorities : [X509CertificateLoader.LoadCertificateFromFile(file)];
+        }
+        catch (CryptographicException)
+        {
+            throw new CryptographicException("It has no certificate.");
+        }
+    }
+
+    // One password serves all scenarios of a plan, so the key itself says whether it needs one.
+    private static X509Certificate2 ReadPem(string file, string keyFile, string? password)
+    {
+        var key = File.ReadAllText(keyFile);
+        if (key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
+        {
+            throw new CryptographicException("Its key has OpenSSL's older encryption. Convert it with 'openssl pkcs8 -topk8'.");
+        }
+
+        return key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
+            ? X509Certificate2.CreateFromEncryptedPemFile(file, password ?? throw new CryptographicException("Its key has a password."), keyFile)
+            : X509Certificate2.CreateFromPemFile(file, keyFile);
     }
 
     private static SslStreamCertificateContext ReadClient(string file, string keyFile, string? password)
@@ -76,7 +104,7 @@ internal static class TlsFiles
         }
         else
         {
-            using var pem = password is null ? X509Certificate2.CreateFromPemFile(file, keyFile) : X509Certificate2.CreateFromEncryptedPemFile(file, password, keyFile);
+            using var pem = ReadPem(file, keyFile, password);
 
             // On Windows, TLS can't use a key that was read from PEM.
             chain[0] = X509CertificateLoader.LoadPkcs12(pem.Export(X509ContentType.Pkcs12), null);

@@ -25,11 +25,13 @@ public class HttpSettingsTests
     [InlineData("machine", false)]
     [InlineData("any", true)]
     [InlineData("ca.pem", true)]
+    [InlineData("ca.cer", true)]
     public async Task Trust_SelfSignedCertificate_IsAcceptedAsPlanned(string trust, bool isAccepted)
     {
         using var certificate = CreateCertificate();
         using var data = new TempFolder();
         data.Write("ca.pem", certificate.ExportCertificatePem());
+        await File.WriteAllBytesAsync(data.At("ca.cer"), certificate.RawData, Ct);
         await using var server = await StartAsync(certificate);
         using var connections = new HttpConnections(new() { Trust = trust }, data.Path, TimeProvider.System);
 

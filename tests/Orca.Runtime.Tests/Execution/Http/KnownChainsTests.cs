@@ -67,6 +67,21 @@ public sealed class KnownChainsTests
         Assert.EndsWith("NameMismatch", await ShakeHandsAsync(valid.Serve(), options), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Validate_ChainIsKnown_DoesNotBuildItAgain()
+    {
+        var chain = new Chain(Fault.None);
+        var trust = chain.Trust();
+        var options = Remembering(new(trust, TimeProvider.System));
+        Assert.Equal(Accepted, await ShakeHandsAsync(chain.Serve(), options));
+
+        // From now on, building a chain fails.
+        trust.CustomTrustStore.Clear();
+
+        Assert.Equal(Accepted, await ShakeHandsAsync(chain.Serve(), options));
+        Assert.NotEqual(Accepted, await ShakeHandsAsync(chain.Serve(), Remembering(new(trust, TimeProvider.System))));
+    }
+
     [Theory]
     [InlineData(23, Accepted)]
     [InlineData(25, "NotTimeValid")]
