@@ -362,6 +362,11 @@ internal sealed partial class Leader
         }
 
         var unsent = await _results.EndAsync(report, ct);
+        if (Leads && unstored.Count == 0)
+        {
+            await _results.ShrinkLogAsync(ct);
+        }
+
         LeaderLog.Ended(_options.Logger, _options.RunId, report.Verdict);
         report = _results.WithoutMissingPage(report);
         return new(report.ExitCode, report, [.. problem is null ? [] : (Problem[])[problem], .. unstored, .. unsent]);

@@ -27,10 +27,14 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
     private (int Intervals, byte[] Bytes)? _waiting;
     private long _version;
     private long _bytesSinceCheckpoint;
+    private long _bytes;
     private int _checkpoints;
     private int _removed;
 
     public bool NeedsCheckpoint => _bytesSinceCheckpoint >= bytesPerCheckpoint;
+
+    /// <summary>Gets whether the log is worth shrinking after the run.</summary>
+    public bool IsLarge => _bytes >= bytesPerCheckpoint / 16;
 
     /// <summary>Begins to save, with the first version of this leader.</summary>
     public void Open(long version)
@@ -60,6 +64,7 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
 
         var bytes = StoredResults.Encode(interval);
         _bytesSinceCheckpoint += bytes.Length;
+        _bytes += bytes.Length;
         Enqueue($"interval/{interval.Number}", bytes, then);
     }
 
@@ -80,6 +85,24 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
         }
     }
 
+    /// <summary>Replaces all intervals with their checkpoint once the report is stored, because the store keeps the log for a day.</summary>
+    public async Task ShrinkAsync(Checkpoint last, CancellationToken ct)
+    {
+        await DisposeAsync();
+
+        // The intervals have the first count. Removing comes first, because a full Redis takes nothing else.
+        var version = RunVersion.Count(_version, _checkpoints + 2);
+        foreach (var numbers in Enumerable.Range(_removed, last.Count - _removed).Chunk(PageSize))
+        {
+            Register[] removals = [.. numbers.Select(number => new Register($"interval/{number}", version, default))];
+            Register[] checkpoint = numbers[0] == _removed ? [new(CheckpointEntry, version, StoredResults.Encode(last))] : [];
+            if (!await TryPutAsync([.. removals, .. checkpoint], ct))
+            {
+                return;
+            }
+        }
+    }
+
     public Task<List<ReadOnlyMemory<byte>>> ReadEventsAsync(CancellationToken ct) => ReadListAsync("event", first: 0, term: 0, ct);
 
     /// <summary>Reads the checkpoint, if there is one, and the intervals after it.</summary>
@@ -97,7 +120,7 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
         return (null, await ReadListAsync("interval", first: 0, term: 0, ct));
     }
 
-    public ValueTask DisposeAsync() => _saving?.DisposeAsync() ?? default;
+    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _saving, null)?.DisposeAsync() ?? default;
 
     private void Enqueue(string name, byte[] bytes, Action? then)
     {

@@ -26,6 +26,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
     private readonly HashSet<string> _noted = new(StringComparer.Ordinal);
     private readonly RunLog _saved = new(options);
     private Checkpoint? _checkpoint;
+    private Checkpoint? _last;
     private List<ReadOnlyMemory<byte>> _earlierIntervals = [];
     private List<RunEvent> _eventsBeforeStart = [];
     private RunLedger? _ledger;
@@ -216,6 +217,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             await PublishSeriesAsync(end + delay, end, ct);
         }
 
+        _last = _saved.IsLarge ? _ledger!.CreateCheckpoint() : null;
         var load = _ledger!.EndLoad(ending);
         var counts = ending.Work ?? await CountAsync(load, ct);
         return await _sinks.StoreAsync(_ledger.Complete(load, counts), ct);
@@ -234,6 +236,9 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         _saved.SkipUnsaved();
         return _sinks.EndAsync(report, RunTimings.SinkWait, ct);
     }
+
+    /// <inheritdoc cref="RunLog.ShrinkAsync"/>
+    public Task ShrinkLogAsync(CancellationToken ct) => _last is null ? Task.CompletedTask : _saved.ShrinkAsync(_last, ct);
 
     /// <inheritdoc cref="RunSinks.WithoutMissingPage"/>
     public RunReport WithoutMissingPage(RunReport report) => _sinks.WithoutMissingPage(report);

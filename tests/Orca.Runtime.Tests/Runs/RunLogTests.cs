@@ -55,6 +55,23 @@ public class RunLogTests
         Assert.Equal((null, 2), (checkpoint, intervals.Count));
     }
 
+    [Theory]
+    [InlineData(BytesPerCheckpoint)]
+    [InlineData(100 * BytesPerCheckpoint)]
+    public async Task Shrink_AfterTheRun_LeavesOnlyACheckpointWithTheSameChart(int bytesPerCheckpoint)
+    {
+        var run = CreateRun(300);
+
+        await LeadAsync(run, run.Ledger, Enumerable.Range(1, 300), bytesPerCheckpoint: bytesPerCheckpoint, shrinks: true);
+
+        var (checkpoint, intervals) = await ReadAsync();
+        var follower = new RunLedger(run.Started);
+        Assert.Null(follower.Restore(intervals, [], checkpoint: checkpoint));
+        Assert.Equal(run.Ledger.Intervals.Select(Json), follower.Intervals.Select(Json));
+        Assert.True((await _options.Store.ReadAsync(_options.Names.Log("run"), null, Token)).TryGet(out var stored, out _));
+        Assert.InRange(Assert.Single(stored).Value.Value.Length, 1, run.Ledger.Intervals.Sum(one => Json(one).Length) / 10);
+    }
+
     [Fact]
     public async Task Restore_CheckpointDoesNotFit_RestoresNothing()
     {
@@ -118,7 +135,12 @@ public class RunLogTests
     }
 
     private async Task LeadAsync(
-        FakeRun run, RunLedger ledger, IEnumerable<int> seconds, int steps = 2, int bytesPerCheckpoint = BytesPerCheckpoint)
+        FakeRun run,
+        RunLedger ledger,
+        IEnumerable<int> seconds,
+        int steps = 2,
+        int bytesPerCheckpoint = BytesPerCheckpoint,
+        bool shrinks = false)
     {
         await using var log = new RunLog(_options, bytesPerCheckpoint);
         log.Open(_version = RunVersion.NextTerm(_version, _options.Random));
@@ -138,6 +160,12 @@ public class RunLogTests
             var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             log.Add(Assert.Single(ledger.CloseIntervals(run.Live, TimeSpan.FromSeconds(second))), saved.SetResult);
             await saved.Task.WaitAsync(Token);
+        }
+
+        if (shrinks)
+        {
+            Assert.True(log.IsLarge);
+            await log.ShrinkAsync(ledger.CreateCheckpoint(), Token);
         }
     }
 }
