@@ -123,6 +123,7 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
     }
 
     // The collector has the counts of an earlier leader. A total continues from them, and a delta would add them again.
+    // Orca can't see which of the two a host's own exporter sends, so there each process counts only its own part.
     private void Count(Increment increment, bool isOfEarlierLeader)
     {
         if (isOfEarlierLeader)
@@ -130,7 +131,7 @@ internal sealed class TelemetrySink(OrcaTelemetry telemetry, TimeProvider clock)
             _counters.Release(increment.Series);
         }
 
-        _counters.Add(isOfEarlierLeader && telemetry.Exporter is { SendsDeltas: true } ? increment with { Count = 0 } : increment);
+        _counters.Add(isOfEarlierLeader && telemetry.Exporter is not { SendsDeltas: false } ? increment with { Count = 0 } : increment);
     }
 
     private async Task ExportAsync(IMetricsExporter exporter)

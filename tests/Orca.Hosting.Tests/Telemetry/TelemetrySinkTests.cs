@@ -156,6 +156,23 @@ public sealed class TelemetrySinkTests
         Assert.Equal([0, 20], monitor.Samples["failed"]);
     }
 
+    [Fact]
+    public async Task HostsOwnExporter_RunIsTakenOver_CountsOnlyItsOwnPart()
+    {
+        using var monitor = new Monitoring(exports: false);
+
+        await monitor.Sink.BeginAsync(Started with { TakenOver = true, EarlierIntervals = 2 }, Ct);
+        foreach (var interval in (RunInterval[])[Interval(0, ok: 5), Interval(1, ok: 5), Interval(2, ok: 7)])
+        {
+            await monitor.Sink.IntervalAsync(interval, Ct);
+        }
+
+        await monitor.Sink.EndAsync(Report, Ct);
+        monitor.Sample();
+
+        Assert.Equal([7], monitor.Samples["ok"]);
+    }
+
     // The endpoints of the successor's first interval include the 10 requests that the first leader has sent.
     [Theory]
     [InlineData(false, 15, 20)]
