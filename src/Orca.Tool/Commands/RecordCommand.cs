@@ -68,7 +68,7 @@ internal sealed class RecordCommand : ToolCommand
             return problems;
         }
 
-        if (harFile is not null && NewFile.Write(harFile, har, isPrivate: true) is { } unwritten)
+        if (harFile is not null && NewFile.WriteSecret(harFile, har) is { } unwritten)
         {
             new CommandOutput(json: false).Problem(unwritten);
         }

@@ -29,7 +29,12 @@ internal static class NewFile
         });
     }
 
-    public static Problem? Write(string file, byte[] content, bool isPrivate = false) => Try(file, () =>
+    /// <summary>Creates a file that only this user can read, and that git ignores.</summary>
+    public static Problem? WriteSecret(string file, byte[] content) => Write(file, content, isPrivate: true) ?? Ignore(file);
+
+    public static Problem? Write(string file, byte[] content) => Write(file, content, isPrivate: false);
+
+    private static Problem? Write(string file, byte[] content, bool isPrivate) => Try(file, () =>
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (isPrivate && !OperatingSystem.IsWindows())
@@ -41,6 +46,12 @@ internal static class NewFile
         using var stream = new FileStream(file, options);
         stream.Write(content);
     });
+
+    private static Problem? Ignore(string file)
+    {
+        var list = new FileInfo(Path.Combine(Path.GetDirectoryName(Path.GetFullPath(file))!, ".gitignore"));
+        return Try(list.FullName, () => File.AppendAllText(list.FullName, $"{(list.Exists ? "\n" : "")}/{Path.GetFileName(file)}\n"));
+    }
 
     private static Problem? Try(string file, Action write)
     {

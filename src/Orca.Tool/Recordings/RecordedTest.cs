@@ -186,7 +186,7 @@ internal static partial class RecordedTest
         }
 
         var rows = string.Concat(users.Select(user => $"{Cell(user.Name)},{Cell(user.Password)}\n"));
-        if (users is not [] && NewFile.Write(accounts, Encoding.UTF8.GetBytes($"name,password\n{rows}"), isPrivate: true) is { } unsaved)
+        if (users is not [] && NewFile.WriteSecret(accounts, Encoding.UTF8.GetBytes($"name,password\n{rows}")) is { } unsaved)
         {
             File.Delete(file);
             return unsaved;

@@ -30,9 +30,10 @@ public sealed class RecordedTestTests : IDisposable
 
         Assert.Equal(0, (await OrcaHere.RunAsync(_folder.Path, "new", "--from", "visit.har")).ExitCode);
         Assert.Equal($"name,password\nann,{Har.Password}\n", File.ReadAllText(_folder.At("data/users.csv")));
+        Assert.Contains("/users.csv", File.ReadAllLines(_folder.At("data/.gitignore")));
         var code = File.ReadAllText(_folder.At("load.cs"));
         Assert.DoesNotMatch("S3cret|k3J9x", code);
-        Assert.Single(Directory.GetFiles(_folder.At("data")));
+        Assert.Equal([".gitignore", "users.csv"], Directory.GetFiles(_folder.At("data")).Select(Path.GetFileName).Order());
         var program = CompiledProgram.Create(_folder, code);
         File.Delete(_folder.At("data/users.csv"));
         _folder.Write("program/bin/Debug/data/users.csv", "name,password\nbob,other\n");
