@@ -31,7 +31,7 @@ internal static partial class Credentials
     public static string Hide(string text) => Hide(text, Find(text));
 
     /// <summary>Replaces parts of a text, which may overlap.</summary>
-    public static string Hide(string text, IEnumerable<Range> parts)
+    public static string Hide(string text, IEnumerable<Range> parts, string replacement = Hidden)
     {
         var shown = new StringBuilder();
         var done = 0;
@@ -39,7 +39,7 @@ internal static partial class Credentials
         {
             if (part.Start.Value > done || shown.Length == 0)
             {
-                shown.Append(text, done, part.Start.Value - done).Append(Hidden);
+                shown.Append(text, done, part.Start.Value - done).Append(replacement);
             }
 
             done = Math.Max(done, part.End.Value);
@@ -49,7 +49,10 @@ internal static partial class Credentials
     }
 
     /// <summary>Finds the credentials in a text, in a time that is proportional to its length.</summary>
-    public static IEnumerable<Range> Find(string text) => IsWord(text) ? [] : Places
+    public static IEnumerable<Range> Find(string text) => IsWord(text) ? [] : FindNamed(text).Concat(PathKeys.Find(text));
+
+    /// <summary>Finds all but the keys in paths. In a link for the readers of a report, such a segment names a commit or a page.</summary>
+    public static IEnumerable<Range> FindNamed(string text) => IsWord(text) ? [] : Places
         .SelectMany(place => place.Matches(text))
         .SelectMany(match => match.Groups["v"].Captures)
         .Where(value => value.Length > 0)

@@ -68,7 +68,7 @@ public sealed class ReplacedSecretTests
         Assert.True(request.Headers.Contains("X-Shop"));
 
         request.RequestUri = new("http://other.test/");
-        headers.Redirected(request);
+        headers.Redirected(request, plan.Target!);
 
         Assert.False(request.Headers.Contains("X-Shop"));
     }

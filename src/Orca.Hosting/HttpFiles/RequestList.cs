@@ -76,10 +76,12 @@ internal sealed partial class RequestList
         // The length is that of the body as it is sent.
         request = request with { Headers = [.. request.Headers.Where(header => !header.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase))] };
         request = request.Url is [{ Request: not null } or { Kind: PartKind.Captured }, ..] ? request : Locate(request);
+        var credentials = request.Headers.Where(header => header.IsForTarget).ToList();
+        request = request with { Headers = [.. request.Headers.Where(one => one.IsForTarget || Find(credentials, one.Name) is null)] };
         Http = connection?.AddTo(Http, isForTarget: request.Url is [{ Kind: PartKind.Text, Text: ['/', ..] }, ..]) ?? Http;
         CertificatePassword ??= connection?.CertificatePassword;
         var path = string.Concat(request.Url.Select(part => part is { Kind: PartKind.Text, Secret: null } ? part.Text : "{id}")).Split('?', '#')[0];
-        var name = string.Concat(PlainText.OneLine(request.Name.Length > 0 ? request.Name : $"{request.Method} {path}").EnumerateRunes().Take(MaxNameLength));
+        var name = string.Concat(PlainText.OneLine(request.Name.Length > 0 ? request.Name : $"{request.Method} {HideKeys(path)}").EnumerateRunes().Take(MaxNameLength));
         var taken = _requests.Select(other => other.Name).ToHashSet();
         var names = Enumerable.Range(2, _requests.Count).Select(number => $"{name} ({number})").Prepend(name);
 
@@ -106,6 +108,8 @@ internal sealed partial class RequestList
             _withoutLogin.Clear();
         }
     }
+
+    private static string HideKeys(string path) => Credentials.Hide(path, [.. PathKeys.Find(path), .. PathKeys.FindAtStart(path)], "{id}");
 
     private static bool IsGraphQl(RequestTemplate request, string path) => request.IsGraphQl || GraphQlResponse.IsAskedFor(
         $"{path}?{Show(request.Url)}", Show(request.Body.Where(part => part.Kind != PartKind.File).Select(AsText)));
@@ -185,6 +189,7 @@ internal sealed partial class RequestList
         if (origin != Target)
         {
             OtherServers.Add(address);
+            request = request with { Headers = [.. request.Headers.Where(header => !header.IsForTarget)] };
         }
 
         return request with

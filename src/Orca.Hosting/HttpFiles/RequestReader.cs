@@ -104,9 +104,23 @@ internal sealed partial class RequestReader(HttpBlock block, HttpVariables varia
         }
 
         var value = variables.Expand(pair[1], _lastRead);
-        return RequestList.Find(given, pair[0]) is not null || block.Connection.TryReadHeader(pair[0], value)
-            ? []
-            : [RequestList.ReadHeader(line, _ => value)];
+        if (RequestList.Find(given, pair[0]) is null)
+        {
+            return block.Connection.TryReadHeader(pair[0], value) ? [] : [RequestList.ReadHeader(line, _ => value)];
+        }
+
+        // A given credential goes only to the target, so a request to another server needs its own.
+        try
+        {
+            return Credentials.IsName(pair[0]) && !new RequestConnection().TryReadHeader(pair[0], value)
+                ? [RequestList.ReadHeader(line, _ => value)]
+                : [];
+        }
+        catch (FormatException)
+        {
+            // The given header stands in for a login that Orca can't make.
+            return [];
+        }
     }
 
     private RequestTemplate ReadRequestLine()
@@ -148,8 +162,9 @@ internal sealed partial class RequestReader(HttpBlock block, HttpVariables varia
 
     private static bool IsHeader(string line) => line.Split(':', 2) is [var name, _] && HttpReader.IsToken(name.Trim());
 
+    // A credential replaces the file's header only once the request is known to be for the target.
     private HeaderTemplate[] AddGiven(IEnumerable<HeaderTemplate> headers) =>
-        [.. headers.Where(header => RequestList.Find(given, header.Name) is null), .. given];
+        [.. headers.Where(header => RequestList.Find(given.Where(one => !one.IsForTarget), header.Name) is null), .. given];
 
     private IEnumerable<int> FindAssertedStatuses() => HandlerAction.Flatten(block.Handler)
         .Where(action => action.Kind == ActionKind.Assert)

@@ -54,7 +54,11 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
     {
         try
         {
-            HeaderTemplate[] headers = [.. parsed.GetAll(Header).Select(line => RequestList.ReadHeader(line, value => [new(PartKind.Text, value)]))];
+            HeaderTemplate[] headers =
+            [
+                .. parsed.GetAll(Header).Select(line => RequestList.ReadHeader(line, value => [new(PartKind.Text, value)]))
+                    .Select(header => header with { IsForTarget = Credentials.IsName(header.Name) }),
+            ];
             if (source.Kind == RunSourceKind.Url)
             {
                 var hasVariable = parsed.GetAll(RunOptions.Param).Any(pair => pair.Split('=')[0] != TlsFiles.PasswordParameter);

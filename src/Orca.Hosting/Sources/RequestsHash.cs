@@ -16,7 +16,7 @@ internal static class RequestsHash
         requests.Where(request => !request.IsLogin).Select(request => $"{request.Method} {Write(request.Url)} {Write(request.Body)}"));
 
     private static string Write(RequestPart[] parts) =>
-        Redaction.HideCredentials(string.Concat(parts.Select(Write)).ReplaceLineEndings("\n"));
+        Redaction.HideNamed(string.Concat(parts.Select(Write)).ReplaceLineEndings("\n"));
 
     private static string Write(RequestPart part) => part switch
     {

@@ -70,10 +70,8 @@ internal sealed class EndpointTable(Func<string, string> mask)
 
     private static void AppendSegment(ref DefaultInterpolatedStringHandler name, ReadOnlySpan<char> segment)
     {
-        // Parameters such as ";jsessionid=…" are like a query.
-        segment = segment.IndexOf(';') is >= 0 and var parameters ? segment[..parameters] : segment;
-        var dot = segment.LastIndexOf('.');
-        var stem = dot > 0 && segment.Length - dot is > 1 and <= 6 && char.IsAsciiLetter(segment[dot + 1]) ? segment[..dot] : segment;
+        segment = PathKeys.WithoutParameters(segment);
+        var stem = PathKeys.WithoutExtension(segment);
         if (IsId(stem))
         {
             name.AppendLiteral(Id);
@@ -86,10 +84,9 @@ internal sealed class EndpointTable(Func<string, string> mask)
         name.AppendFormatted(segment[stem.Length..]);
     }
 
-    // A segment can end in an ID, as "order-17" and "Products(17)" do.
     private static void AppendWords(ref DefaultInterpolatedStringHandler name, ReadOnlySpan<char> words)
     {
-        while (words.IndexOfAny("-_(=:") is >= 0 and var separator)
+        while (words.IndexOfAny(PathKeys.Separators) is >= 0 and var separator)
         {
             name.AppendFormatted(words[..(separator + 1)]);
             words = words[(separator + 1)..];
@@ -104,25 +101,6 @@ internal sealed class EndpointTable(Func<string, string> mask)
     }
 
     private static bool IsId(ReadOnlySpan<char> text) =>
-        (text.ContainsAny(Digits) && (!text.ContainsAnyExcept(Number) || (text.Length >= 4 && !text.ContainsAnyExcept(Hexadecimal)))) || IsToken(text);
-
-    // Random text has more digits or capitals than words have. Dots are in the names of gRPC services, and in long signed tokens.
-    public static bool IsToken(ReadOnlySpan<char> text)
-    {
-        if (text.Length < 16 || (text.Length < 64 && text.ContainsAny('.', '%', '(')))
-        {
-            return false;
-        }
-
-        var (digits, upper, lower) = (0, 0, 0);
-        foreach (var c in text)
-        {
-            digits += char.IsAsciiDigit(c) ? 1 : 0;
-            upper += char.IsAsciiLetterUpper(c) ? 1 : 0;
-            lower += char.IsAsciiLetterLower(c) ? 1 : 0;
-        }
-
-        var isMixed = upper > 0 && lower > 0;
-        return (digits >= 2 && (isMixed || !text.ContainsAny('-', '_'))) || (isMixed && (upper + digits) * 3 >= text.Length);
-    }
+        (text.ContainsAny(Digits) && (!text.ContainsAnyExcept(Number) || (text.Length >= 4 && !text.ContainsAnyExcept(Hexadecimal))))
+        || PathKeys.IsRandom(text);
 }

@@ -14,6 +14,9 @@ internal static class Redaction
 
     public static string HideCredentials(string text) => Credentials.Hide(text);
 
+    /// <inheritdoc cref="Credentials.FindNamed"/>
+    public static string HideNamed(string text) => Credentials.Hide(text, Credentials.FindNamed(text));
+
     /// <summary>Makes text from outside safe to show in a message: short, on one line, and without credentials.</summary>
     public static string ForDisplay(string text)
     {
@@ -37,15 +40,19 @@ internal static class Redaction
     {
         Target = plan.Target is null ? null : HideCredentials(plan.Target),
         Parameters = HideCredentials(plan.Parameters, secrets),
-        Traces = plan.Traces is { Link: { } link } ? plan.Traces with { Link = HideCredentials(link) } : plan.Traces,
-        Tags = plan.Tags.ToImmutableSortedDictionary(tag => tag.Key, tag => HideCredentials(tag.Key, tag.Value), plan.Tags.KeyComparer),
+        Traces = plan.Traces is { Link: { } link } ? plan.Traces with { Link = HideNamed(link) } : plan.Traces,
+        Tags = plan.Tags.ToImmutableSortedDictionary(tag => tag.Key, tag => HideInTag(tag.Key, tag.Value), plan.Tags.KeyComparer),
         Scenarios = [.. plan.Scenarios.Select(scenario =>
             scenario with { Http = HideCredentials(scenario.Http, secrets), Parameters = HideCredentials(scenario.Parameters, secrets) })],
     };
 
     /// <summary>Hides the whole value of a setting whose name is that of a credential, or else the credentials in it.</summary>
     public static string HideCredentials(string name, string value) =>
-        value.Length > 0 && Credentials.IsName(name) && !bool.TryParse(value, out _) ? Credentials.Hidden : HideCredentials(value);
+        value.Length > 0 && Credentials.IsName(name) && !bool.TryParse(value, out _)
+            ? Credentials.Hidden
+            : Credentials.Hide(value, [.. Credentials.Find(value), .. PathKeys.FindAtStart(value)]);
+
+    private static string HideInTag(string name, string value) => Credentials.IsName(name) ? HideCredentials(name, value) : HideNamed(value);
 
     private static string HideCredentials(string name, string value, string[] secrets) =>
         secrets.Contains(value) ? Credentials.Hidden : HideCredentials(name, value);

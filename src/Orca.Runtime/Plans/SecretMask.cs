@@ -52,6 +52,14 @@ internal sealed partial class SecretMask
         };
     }
 
+    /// <summary>Lists the names of the secrets that the scenarios of a plan get.</summary>
+    public static IEnumerable<string> ListNamed(RunPlan plan) => plan.Scenarios
+        .SelectMany(scenario => plan.Parameters.SetItems(scenario.Parameters).Values)
+        .Select(value => value.Secret)
+        .Concat(plan.Scenarios.SelectMany(scenario => scenario.Http.Secrets))
+        .OfType<string>()
+        .Distinct(StringComparer.OrdinalIgnoreCase);
+
     /// <summary>Also hides what the setup for the swarm has shared, which the plan doesn't have.</summary>
     public void AddShared(IEnumerable<KeyValuePair<string, string?>> values)
     {
@@ -65,17 +73,19 @@ internal sealed partial class SecretMask
         }
     }
 
-    public string Hide(string text)
+    public string Hide(string text) => Hide(text, more: []);
+
+    private string Hide(string text, IEnumerable<Range> more)
     {
         var ofUser = SecretScope.Mask.Find(text, StartOfToken);
-        var hidden = Credentials.Hide(text, Credentials.Find(text).Concat(Find(text, int.MaxValue)).Concat(ofUser));
+        var hidden = Credentials.Hide(text, Credentials.Find(text).Concat(Find(text, int.MaxValue)).Concat(ofUser).Concat(more));
         return hidden != text && _thresholds.Any(threshold => threshold.Contains(text, StringComparison.Ordinal)) ? text : hidden;
     }
 
     /// <summary>Hides secrets in a name. Names that differ in a shared text stay apart, in the same way on each drone.</summary>
     public string HideInName(string name)
     {
-        var hidden = Hide(name);
+        var hidden = Hide(name, PathKeys.FindAtStart(name));
         if (hidden == name || _labeled.Length < 2 || _thresholds.Any(IsAboutAll))
         {
             return hidden;

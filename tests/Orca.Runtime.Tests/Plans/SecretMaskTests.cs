@@ -41,6 +41,9 @@ public sealed class SecretMaskTests
     [InlineData("> Content-Disposition: form-data; name=password\n> \n> «p»\n> --end")]
     [InlineData("«eyJhbGciOiJIUzI1NiJ9.e30.abc» has expired; '--api-key «k»' isn't valid")]
     [InlineData("""Unexpected token: <. Bearer authentication failed. bypass=1 {"password":["is required"]}""")]
+    [InlineData("POST https://hooks.test/T01/«Zx9Qm2Lp7Vt4Rk8Wn3Yb»/send?a=1 → 302 /done/«Zx9Qm2Lp7Vt4Rk8Wn3Yb».json")]
+    [InlineData("GET /«bot12:AAHdqTcvCH1vGWJxfSeofSAs0K5PALD»/send, Cannot GET /keys(«Zx9Qm2Lp7Vt4Rk8Wn3Yb»), wss://h/«Zx9Qm2Lp7Vt4Rk8Wn3Yb».")]
+    [InlineData("GET /orders/17/3fa85f64-5717-4562-b3fc-2c963f66afa6/acme.shop.v1.Orders2024 wrote /tmp/Zx9Qm2Lp7Vt4Rk8Wn3Yb/a.txt")]
     public void Hide_CredentialsByPlace_HidesOnlyThem(string marked)
     {
         var parts = marked.Split('«', '»');

@@ -319,8 +319,9 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         _scenario.CheckAddress(to);
         _ownCookies = Origins.AreSame(request.RequestUri!, to) ? _ownCookies : null;
         http.Recent.Redirecting(request, to);
+        var from = request.RequestUri!;
         HttpRedirect.Follow(request, response.StatusCode, to);
-        _scenario.Headers.Redirected(request);
+        _scenario.Headers.Redirected(request, from);
         (request as UserRequest)?.OnRedirect?.Invoke((UserRequest)request);
         _redirects++;
         return true;

@@ -25,7 +25,7 @@ internal sealed class RequestHeaders
         }
 
         var replaced = settings.Headers.Where(one => target is not null && DeclaredSecrets.FindReplacements(plan).Contains(one.Value));
-        _secret = new(settings.SecretHeaders.Concat(replaced).Select(header => header.Key), StringComparer.OrdinalIgnoreCase);
+        _secret = new(settings.CredentialHeaders.Concat(replaced.Select(header => header.Key)), StringComparer.OrdinalIgnoreCase);
         _logsIn = settings.Auth is not null;
         foreach (var (name, secret) in settings.SecretHeaders)
         {
@@ -63,10 +63,10 @@ internal sealed class RequestHeaders
         }
     }
 
-    /// <summary>Removes the plan's secret headers from a request that a redirect has led away from the target.</summary>
-    public void Redirected(HttpRequestMessage request)
+    /// <summary>Removes the plan's credentials from a request that a redirect has led away from the target.</summary>
+    public void Redirected(HttpRequestMessage request, Uri from)
     {
-        if (_secret.Count == 0 || Origins.AreSame(request.RequestUri!, _target!))
+        if (_secret.Count == 0 || !Origins.AreSame(from, _target!) || Origins.AreSame(request.RequestUri!, _target!))
         {
             return;
         }

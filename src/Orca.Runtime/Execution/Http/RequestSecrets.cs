@@ -5,7 +5,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Orca.Execution.Logins;
-using Orca.Measurement;
 using Orca.Plans;
 
 namespace Orca.Execution.Http;
@@ -27,11 +26,6 @@ internal sealed partial class RequestSecrets(bool withCookies)
         try
         {
             AddText(address.AbsoluteUri);
-            foreach (var key in address.AbsolutePath.Split('/').Where(segment => EndpointTable.IsToken(segment)))
-            {
-                Add(key);
-            }
-
             foreach (var (name, values) in headers.NonValidated)
             {
                 AddHeader(name, values.ToString());

@@ -225,8 +225,8 @@ internal sealed class ScenarioHttp : IDisposable
         new(settings, _options.DataFolder, _options.Clock, _certificatePassword, _options.Plan.Target);
 
     private Problem? CheckTarget() =>
-        _options.Plan.Target is null && Settings is not { Auth: null, UnixSocket: null, SecretHeaders.Count: 0 }
-            ? new("A login, secret headers, and a Unix socket are only for the target, but the plan names none.")
+        _options.Plan.Target is null && (Settings is not { Auth: null, UnixSocket: null } || Settings.CredentialHeaders.Any())
+            ? new("A login, headers with credentials, and a Unix socket are only for the target, but the plan names none.")
             {
                 Advice = "Set \"target\" in the plan, or add --target.",
             }

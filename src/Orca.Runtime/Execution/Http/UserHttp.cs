@@ -100,7 +100,7 @@ internal sealed partial class UserHttp : IDisposable
 
     public Action? BeforeLongThinking => _pages?.BeforeLongThinking;
 
-    public IEnumerable<string> TypedSecrets => _pages?.Secrets ?? [];
+    public IEnumerable<string> TypedSecrets => _pages?.Passwords.List() ?? [];
 
     public RecentRequests Recent => field ?? Interlocked.CompareExchange(ref field, new(this), null) ?? field;
 

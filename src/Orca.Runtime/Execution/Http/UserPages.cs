@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
 using Orca.Measurement;
@@ -8,16 +7,11 @@ namespace Orca.Execution.Http;
 /// <summary>Connects the pages of one user to its run. Thread-safe.</summary>
 internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
 {
-    // A user can log in with another account in each iteration.
-    private const int MostSecrets = 16;
-
-    private ImmutableArray<string> _secrets = [];
     private string? _traceState;
     private volatile bool _isAtLogin;
     private Redirects? _atLogin;
 
-    /// <summary>Gets the latest passwords. Each is also there with its field's name, because a short word alone isn't hidden.</summary>
-    public ImmutableArray<string> Secrets => _secrets;
+    public TypedPasswords Passwords { get; } = new();
 
     /// <summary>Gets or sets how the last page that was redirected began.</summary>
     public Redirects? LastRedirects { get; set; }
@@ -71,8 +65,7 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
 
     public override void FilledPassword(string field, string password)
     {
-        string[] added = password.Length == 0 ? [] : [password, $"{field}={password}"];
-        ImmutableInterlocked.Update(ref _secrets, known => [.. added.Union(known).Take(MostSecrets)]);
+        Passwords.Add(field, password);
         NoteLogin();
     }
 
@@ -89,7 +82,7 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     public void NoteLoginAttempt(HttpRequestMessage request)
     {
         if (_isAtLogin && request.Content is not null
-            && (LoginAddresses.IsOfSession(request.RequestUri!) || Credentials.Find(RequestText.SentText(request)).Any()))
+            && (LoginAddresses.IsOfSession(request.RequestUri!) || Credentials.FindNamed(RequestText.SentText(request)).Any()))
         {
             _isAtLogin = false;
             NoteLogin();
@@ -97,7 +90,11 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     }
 
     /// <summary>Notes the end of an iteration. A log-in in the next one doesn't answer its redirects.</summary>
-    public void IterationEnded() => _atLogin = null;
+    public void IterationEnded()
+    {
+        _atLogin = null;
+        Passwords.ForgetOldest();
+    }
 
     public override void RepeatedCall(string stepName)
     {

@@ -78,7 +78,7 @@ internal static class RequestParameters
             .Where(header => Credentials.IsName(header.Name) && header.Value.All(part => part.Kind == PartKind.Text));
         return texts
             .SelectMany(part => part.Secret is null
-                ? Credentials.Find(part.Text).Select(found => part.Text[found])
+                ? Credentials.FindNamed(part.Text).Select(found => part.Text[found])
                 : [part.Text, part.Unencoded ?? part.Text])
             .Concat(headers.Select(header => string.Concat(header.Value.Select(part => part.Text))));
     }

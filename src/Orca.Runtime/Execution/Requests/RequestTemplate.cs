@@ -57,7 +57,11 @@ internal sealed record RequestTemplate(string Name, string Method, RequestPart[]
 }
 
 /// <summary>A header. With <paramref name="IsBasic"/>, its value is <c>user:password</c>, which is sent as basic authentication.</summary>
-internal sealed record HeaderTemplate(string Name, RequestPart[] Value, bool IsBasic = false);
+internal sealed record HeaderTemplate(string Name, RequestPart[] Value, bool IsBasic = false)
+{
+    /// <summary>Gets whether it is a credential from the command line, which no other origin gets.</summary>
+    public bool IsForTarget { get; init; }
+}
 
 /// <summary>A piece of an address, a header, or a body.</summary>
 internal sealed record RequestPart(PartKind Kind, string Text = "")

@@ -21,6 +21,7 @@ internal class RequestsTest : ITestWithoutCode
     private readonly HashSet<string> _needed;
     private readonly LoginToken? _token;
     private string? _target;
+    private Uri? _origin;
 
     public RequestsTest(IConfiguration parameters)
     {
@@ -36,6 +37,7 @@ internal class RequestsTest : ITestWithoutCode
 
     protected async ValueTask SendAllAsync(VirtualUser user, bool isLogin)
     {
+        _origin ??= user.Context.Target;
         _target ??= user.Context.Target!.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
         var visit = new Visit(user, _document.Columns);
         foreach (var request in _requests)
@@ -221,6 +223,7 @@ internal class RequestsTest : ITestWithoutCode
             FollowsRedirects = !template.IgnoresRedirects,
             UsesCookies = !template.IgnoresCookies,
             NeedsBody = prepared.ReadsBody,
+            OnRedirect = prepared.HeadersForTarget is [] ? null : prepared.OnRedirect ??= GuardRedirects(prepared.HeadersForTarget),
         };
         if (template.GetVersion() is { } version)
         {
@@ -237,7 +240,19 @@ internal class RequestsTest : ITestWithoutCode
             }
         }
 
+        RemoveElsewhere(request, prepared.HeadersForTarget);
         return request;
+    }
+
+    private Action<UserRequest> GuardRedirects(string[] headers) => request => RemoveElsewhere(request, headers);
+
+    // An address from a response, or a redirect, can lead to any server.
+    private void RemoveElsewhere(UserRequest request, string[] headers)
+    {
+        if (headers is [_, ..] && request.RequestUri is { } address && !Origins.AreSame(new(_origin!, address), _origin!))
+        {
+            Array.ForEach(headers, name => request.Headers.Remove(name));
+        }
     }
 
     private Uri CreateAddress(Prepared prepared, Func<RequestPart, string> getText)
@@ -298,6 +313,8 @@ internal class RequestsTest : ITestWithoutCode
             Wanted.Any(part => part.Kind != PartKind.ResponseHeader)
                 || Template.Reads(Operation.Body) || Template.Reads(Operation.BodyText);
 
+        public string[] HeadersForTarget { get; } = [.. Template.Headers.Where(header => header.IsForTarget).Select(header => header.Name)];
+
         public bool ReadsSentBody { get; } = Template.Reads(Operation.SentBody);
 
         public byte[]? FixedBody { get; } =
@@ -310,6 +327,8 @@ internal class RequestsTest : ITestWithoutCode
         public EventStreams Events { get; } = new();
 
         public Uri? FixedAddress { get; set; }
+
+        public Action<UserRequest>? OnRedirect { get; set; }
 
         public OpenEndpoint? FindEndpoint(Uri target) => (_endpoint ??= new(OpenEndpoint.Of(Template, target))).Value;
     }

@@ -186,7 +186,7 @@ internal static class ReportBuilder
             return work;
         }
 
-        var shown = new TraceSettings { Link = Redaction.HideCredentials(link) };
+        var shown = new TraceSettings { Link = Redaction.HideNamed(link) };
         return work with { Endpoints = [.. work.Endpoints.Select(one => one with { Slowest = [.. one.Slowest.Select(Link)] })] };
 
         SlowRequest Link(SlowRequest request) => request.TraceId is { } id ? request with { TraceLink = shown.LinkTo(id) } : request;

@@ -8,7 +8,8 @@ public sealed class RecentRequestsTests
     [Fact]
     public void Add_SuccessfulRequests_AllocatesNothing()
     {
-        var recent = new RecentRequests(null!);
+        // Each try has a new instance, so that a list can't have grown in an earlier one.
+        var unused = new Stack<RecentRequests>(Enumerable.Range(0, 10).Select(_ => new RecentRequests(null!)));
         var requests = Enumerable.Range(0, 10)
             .Select(i => new HttpRequestMessage(HttpMethod.Post, $"http://host/{i}") { Content = new StringContent("a") }).ToArray();
 
@@ -16,6 +17,7 @@ public sealed class RecentRequestsTests
 
         void Iterate()
         {
+            var recent = unused.Pop();
             foreach (var request in requests)
             {
                 recent.Add(request);
