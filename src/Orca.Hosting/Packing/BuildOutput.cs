@@ -13,12 +13,16 @@ internal sealed class BuildOutput
     ];
 
     private readonly ILookup<string, ListedFile> _lines;
+    private readonly ILookup<string, bool?> _packs;
+    private readonly HashSet<string> _own;
 
     public BuildOutput(string list)
     {
         Framework = Path.GetFileNameWithoutExtension(list).Split('@')[^1];
         _lines = File.ReadLines(list).Select(line => line.Split('|', 4))
             .ToLookup(parts => parts[0], parts => new ListedFile(parts[1], parts[2].Replace('\\', '/'), parts[3]));
+        _packs = _lines["pack"].ToLookup(item => item.Source, ToFlag);
+        _own = [.. _lines["own"].Select(item => item.Source)];
         var assets = JsonElement.Parse(File.ReadAllText(_lines["assets"].Single().Source));
         PackageFolders = [.. assets.GetProperty("packageFolders").EnumerateObject().Select(folder => folder.Name)];
         var targets = assets.GetProperty("targets").EnumerateObject().ToList();
@@ -57,8 +61,11 @@ internal sealed class BuildOutput
 
     public bool IsPackable(string project) => !_lines["unpackable"].Any(line => line.Source == project);
 
+    /// <summary>Whether a file is an item of the test's own project.</summary>
+    public bool IsOwn(ListedFile file) => _own.Contains(file.Source);
+
     /// <summary>Gets the value of <c>Pack</c> on the item of a file, or null.</summary>
-    public bool? Packs(ListedFile file) => _lines["pack"].Where(item => item.Source == file.Source).Select(ToFlag).LastOrDefault();
+    public bool? Packs(ListedFile file) => _packs[file.Source].LastOrDefault();
 
     private static bool? ToFlag(ListedFile line) => bool.TryParse(line.Note, out var value) ? value : null;
 }
@@ -83,6 +90,9 @@ internal sealed record ListedFile(string Note, string Target, string Source)
 internal sealed record ResolvedLibrary(
     string Id, string Version, string? Project, Dictionary<string, string> Dependencies, string[] Assemblies)
 {
+    /// <summary>Gets the kinds of its files that the build leaves out, as with <c>ExcludeAssets</c>.</summary>
+    public string[] Excluded { get; private init; } = [];
+
     public static ResolvedLibrary Read(JsonProperty library, JsonElement assets)
     {
         var name = library.Name.Split('/');
@@ -94,7 +104,17 @@ internal sealed record ResolvedLibrary(
             isProject && !SharedAssemblies.IsOrca(name[0]) ? Path.GetFullPath(project.GetString()!, folder) : null,
             List("dependencies")
                 .ToDictionary(used => used.Name, used => $"{used.Value}".Trim('[', ']').Split(',')[0], StringComparer.OrdinalIgnoreCase),
-            [.. List("runtime").Concat(List("runtimeTargets")).Select(file => Path.GetFileNameWithoutExtension(file.Name))]);
+            [.. List("runtime").Concat(List("runtimeTargets")).Select(file => Path.GetFileNameWithoutExtension(file.Name))])
+        {
+            Excluded = Array.FindAll([PackedLists.Runtime, PackedLists.Native], IsExcluded),
+        };
+
+        // NuGet lists a placeholder instead of the files.
+        bool IsExcluded(string kind)
+        {
+            var files = List("runtimeTargets").Where(file => file.Value.GetProperty("assetType").ValueEquals(kind)).Concat(List(kind));
+            return files.Any() && files.All(file => file.Name.EndsWith("/_._", StringComparison.Ordinal));
+        }
 
         JsonProperty[] List(string property) => library.Value.TryGetProperty(property, out var found) ? [.. found.EnumerateObject()] : [];
     }

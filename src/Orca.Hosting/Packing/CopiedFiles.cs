@@ -20,21 +20,17 @@ internal sealed class CopiedFiles
     {
         foreach (var file in build.Copied.Where(file => !IsGenerated(file)).DistinctBy(file => file.Target))
         {
-            if (IsData(file.Target))
-            {
-                Packed.Add(file);
-            }
-            else if (FindInPackage(file, build) is { } copy)
+            if (FindInPackage(file, build) is { } copy)
             {
                 OfPackages.Add(copy);
             }
-            else if (IsNative(file) || (build.Packs(file) ?? build.PacksCopiedFiles) == true)
-            {
-                Packed.Add(file);
-            }
-            else if ((build.Packs(file) ?? build.PacksCopiedFiles) is null)
+            else if ((build.Packs(file) ?? GetDefault(file, build) ?? build.PacksCopiedFiles) is not { } isPacked)
             {
                 Undecided.Add(file);
+            }
+            else if (isPacked)
+            {
+                Packed.Add(file);
             }
         }
     }
@@ -46,9 +42,6 @@ internal sealed class CopiedFiles
     /// <summary>Gets the files about which the project says nothing. They stay behind.</summary>
     public List<ListedFile> Undecided { get; } = [];
 
-    /// <summary>Whether a relative path is the data folder, or is in it.</summary>
-    public static bool IsData(string path) => path.Split('/', '\\') is ["data", ..] or [".", "data", ..];
-
     /// <summary>Names the files that stay behind, and the line that includes them.</summary>
     public static string Describe(IReadOnlyList<string> left, bool isSingleFile)
     {
@@ -59,6 +52,12 @@ internal sealed class CopiedFiles
         return $"The test won't find {names}: files that the build copies can hold secrets, so they aren't packed. "
             + $"To pack them, add {line}. With false, they stay behind without this warning.";
     }
+
+    // A dot file, such as .env, is in the data folder for another program.
+    private static bool? GetDefault(ListedFile file, BuildOutput build) =>
+        build.IsOwn(file) && file.Target.Split('/') is ["data", .. var names] ? !Array.Exists(names, name => name.StartsWith('.'))
+        : IsNative(file) ? true
+        : null;
 
     private static bool IsGenerated(ListedFile file) =>
         Array.Exists(Generated, end => file.Target.EndsWith(end, StringComparison.OrdinalIgnoreCase))

@@ -46,7 +46,8 @@ internal sealed class LocalInputs(CodeUses code, IReadOnlySet<string> packed, st
     {
         foreach (var path in FindPaths())
         {
-            yield return $"The code names the {path}, which drones don't get. If they need it, move it into the folder 'data'.";
+            var advice = path.Contains("data/", StringComparison.Ordinal) ? "set Pack on its item." : "move it into the folder 'data'.";
+            yield return $"The code names the {path}, which drones don't get. If they need it, {advice}";
         }
 
         foreach (var name in FindVariables())
@@ -101,7 +102,7 @@ internal sealed class LocalInputs(CodeUses code, IReadOnlySet<string> packed, st
         foreach (var path in code.Literals.Union(BuildsHost ? ["appsettings.json"] : []).Order(StringComparer.Ordinal))
         {
             var isRooted = Path.IsPathRooted(path);
-            if (CopiedFiles.IsData(path) || packed.Contains(path) || packed.Contains($"data/{path}") || (isRooted && !usesFiles))
+            if (IsPacked(path) || packed.Contains($"data/{path}") || (isRooted && !usesFiles))
             {
                 continue;
             }
@@ -116,6 +117,12 @@ internal sealed class LocalInputs(CodeUses code, IReadOnlySet<string> packed, st
                 yield return $"folder {path}";
             }
         }
+    }
+
+    private bool IsPacked(string path)
+    {
+        var plain = string.Join('/', path.Split('/', '\\').Where(name => name is not ("." or "")));
+        return packed.Contains(plain) || (plain.Split('/') is ["data", ..] && !folders.Any(folder => File.Exists(Path.Combine(folder, plain))));
     }
 
     // A variable that isn't set here has no value that drones could miss.

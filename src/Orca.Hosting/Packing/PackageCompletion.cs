@@ -62,6 +62,7 @@ internal sealed class PackageCompletion
         var installed = libraries.ListInstalled();
         WriteList(PackedLists.References, [.. AddFiles(libraries.Files).Select(file => file.Name)]);
         WriteList(PackedLists.Copies, [.. copied.OfPackages.Where(copy => installed.Contains(copy.Package)).Select(copy => $"{copy}")]);
+        WriteList(PackedLists.Exclusions, [.. ListExclusions(build, installed)]);
         AddFiles(copied.Packed);
         AddRuntimeSettings(build);
         AddTypes();
@@ -70,6 +71,12 @@ internal sealed class PackageCompletion
             [.. copied.Undecided.Where(file => !_paths.Contains(PathOf(file))).Select(file => file.Target).Order(StringComparer.Ordinal)],
             [.. libraries.Unknown]);
     }
+
+    private static IEnumerable<string> ListExclusions(BuildOutput build, HashSet<string> installed) =>
+        from library in build.Libraries.Values
+        where installed.Contains(library.Id)
+        from kind in library.Excluded
+        select $"{library.Id}|{kind}";
 
     private PackedLibraries SetDependencies(BuildOutput build, Func<string, bool> isPublished)
     {

@@ -68,14 +68,22 @@ internal sealed class PackageInstaller(PackageOptions options, ILogger? logger =
     public PackageLease Hold(PackageLock pinned) => new(PlatformFiles.Of(pinned).Select(_cache.MarkerOf));
 
     /// <summary>The packages of a lock that another process has installed into this cache. Loading compares each file with the lock.</summary>
-    public Outcome<InstalledPackage> Find(PackageLock pinned) =>
-        new InstalledPackage(
-            pinned,
-            _cache.FolderOf(pinned.Packages[0]),
-            [.. from package in PlatformFiles.Of(pinned)
-                let folder = _cache.FolderOf(package)
-                from asset in package.Assets
-                select new InstalledAsset(new PackageVersion(package.Id, package.Version), package.Sha512, asset, Path.Combine(folder, asset.Path))]);
+    public Outcome<InstalledPackage> Find(PackageLock pinned)
+    {
+        List<InstalledAsset> assets =
+        [
+            .. from package in PlatformFiles.Of(pinned)
+               let folder = _cache.FolderOf(package)
+               from asset in package.Assets
+               select new InstalledAsset(new(package.Id, package.Version), package.Sha512, asset, Path.Combine(folder, asset.Path)),
+        ];
+        var list = assets.Find(asset => asset.Package == pinned.Root && Path.GetFileName(asset.File) == PackedLists.Exclusions)?.File;
+        var excluded = new HashSet<string>(File.Exists(list) ? File.ReadLines(list) : [], StringComparer.OrdinalIgnoreCase);
+        return new InstalledPackage(pinned, _cache.FolderOf(pinned.Packages[0]), [.. assets.Where(asset => !IsExcluded(asset))]);
+
+        bool IsExcluded(InstalledAsset asset) => asset.Asset.Kind != AssetKind.Content
+            && excluded.Contains($"{asset.Package.Id}|{(asset.Asset.Kind == AssetKind.Native ? PackedLists.Native : PackedLists.Runtime)}");
+    }
 
     private async Task<ImmutableArray<LockedPackage>> MissingAsync(IReadOnlyList<LockedPackage> packages, CancellationToken ct)
     {

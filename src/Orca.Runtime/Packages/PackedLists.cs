@@ -10,6 +10,12 @@ internal static class PackedLists
 
     /// <summary>One <see cref="PackageCopy"/> on each line.</summary>
     public const string Copies = "orca.copies.txt";
+
+    /// <summary>On each line, the ID of a package, <c>|</c>, and the kind of its files that the build leaves out.</summary>
+    public const string Exclusions = "orca.exclusions.txt";
+
+    /// <summary>The kinds of files in <see cref="Exclusions"/>, by NuGet's names.</summary>
+    public const string Runtime = "runtime", Native = "native";
 }
 
 /// <summary>A file that the build copies from a package to its output.</summary>

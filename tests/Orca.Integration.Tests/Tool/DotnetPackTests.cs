@@ -1,5 +1,6 @@
 using NuGet.Packaging;
 using Orca.Hosting.Packing;
+using Orca.Packages;
 using Orca.TestKit;
 
 namespace Orca.Tests.Tool;
@@ -75,6 +76,52 @@ public sealed class DotnetPackTests : IDisposable
         Assert.Equal(["Load.dll", "Load.dll.config", "Load.runtimeconfig.json", "data/users.csv", "forms/order.json"], files);
         Assert.Equal(["Core 1.0.0"], dependencies);
         Assert.DoesNotContain("warning", text);
+    }
+
+    [Theory]
+    [InlineData("", "data/.asked data/a/b/c.txt data/settings.json data/users.csv shared.txt wanted.txt")]
+    [InlineData("false", "data/.asked data/a/b/c.txt data/settings.json data/users.csv shared.txt wanted.txt")]
+    [InlineData("true", "data/.asked data/a/b/c.txt data/of-core.csv data/settings.json data/users.csv other.txt shared.txt wanted.txt")]
+    public async Task Pack_ItemsAndTheProperty_HasExactlyTheFilesOfTheRuleOnce(string property, string expected)
+    {
+        const string Files = "Core/data/signing-key.pem Core/data/of-core.csv Core/shared.txt Load/data/users.csv Load/data/private.csv "
+            + "Load/data/.env Load/data/.asked Load/data/.git/config Load/data/a/b/c.txt Load/data/settings.json Load/data/local.json "
+            + "Load/wanted.txt Load/refused.txt Load/other.txt Load/libsecret.so";
+        Array.ForEach(Files.Split(' '), file => _folder.Write(file, "text"));
+        WriteProject("Core", "<IsPackable>false</IsPackable>", """
+            <None Update="data/*;*.txt" CopyToOutputDirectory="PreserveNewest" />
+            <None Update="data/signing-key.pem" Pack="false" /><None Update="shared.txt" Pack="true" />
+            """);
+        WriteProject("Client", "", """<ProjectReference Include="../Core/Core.csproj" />""");
+
+        var (_, files, _) = await PackAsync($"<OrcaPackCopiedFiles>{property}</OrcaPackCopiedFiles>", """
+            <ProjectReference Include="../Client/Client.csproj" />
+            <None Remove="data/*.json" /><Content Include="data/*.json" /><None Update="*.txt;*.so" CopyToOutputDirectory="Always" />
+            <None Update="data/private.csv;refused.txt;*.so" Pack="false" /><Content Update="data/local.json" Pack="false" />
+            <None Update="data/.asked;wanted.txt" Pack="true" />
+            """);
+
+        Assert.Equal(["Client.dll", "Core.dll", "Load.dll", .. expected.Split(' ')], files.Except([PackedLists.References]));
+        using var package = new PackageArchiveReader(_folder.At("Load.1.0.0.nupkg"));
+        Assert.Distinct(package.GetFiles());
+        Assert.DoesNotContain(package.GetFiles(), file => file.StartsWith("content", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("native", "Inner|native")]
+    [InlineData("all", "Inner|runtime Inner|native")]
+    public async Task Pack_IndirectPackageIsExcluded_ListsThat(string assets, string expected)
+    {
+        TestPackage.Library("Inner").File("runtimes/linux-x64/native/libfast.so", "x").WriteTo(_folder.At("feed"));
+        TestPackage.Library("Outer").Depends("Inner", "1.0.0").WriteTo(_folder.At("feed"));
+
+        await PackAsync("", $"""
+            <PackageReference Include="Outer" Version="1.0.0" /><PackageReference Include="Inner" Version="1.0.0" ExcludeAssets="{assets}" />
+            """);
+
+        using var package = new PackageArchiveReader(_folder.At("Load.1.0.0.nupkg"));
+        using var list = new StreamReader(package.GetStream($"lib/net10.0/{PackedLists.Exclusions}"));
+        Assert.Equal(expected, (await list.ReadToEndAsync(TestContext.Current.CancellationToken)).ReplaceLineEndings(" ").Trim());
     }
 
     private async Task<(string Text, string[] Files, string[] Dependencies)> PackAsync(string properties, string items)
