@@ -24,7 +24,7 @@ public sealed partial class OrcaOptions
     /// <summary>Gets or sets the folder in which Orca caches packages. Default: <c>~/.orca/packages</c>.</summary>
     public string? Cache { get; set; }
 
-    /// <summary>Gets or sets the size limit of the package cache in bytes. Above the limit, Orca removes the least recently used packages that no run needs. Default: 10 GiB.</summary>
+    /// <summary>Gets or sets the size limit of the package cache in bytes. Above the limit, Orca removes the oldest packages that no run needs, and the oldest files that tests wrote. Default: 10 GiB.</summary>
     public long CacheLimit { get; set; } = 10L << 30;
 
     /// <summary>Gets or sets a tuning profile from earlier versions. The setting has no effect.</summary>

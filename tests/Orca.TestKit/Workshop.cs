@@ -1,3 +1,4 @@
+using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans;
 using Xunit;
@@ -30,6 +31,17 @@ internal sealed class Workshop : IDisposable
     /// <summary>What installations have left in the staging folder of a cache.</summary>
     public static string[] GetStaged(string cache) =>
         Path.Combine(cache, StagingFolder.Parent) is var staging && Directory.Exists(staging) ? Directory.GetFileSystemEntries(staging) : [];
+
+    /// <summary>The folders of runs in a cache.</summary>
+    public static string[] GetRunFolders(string cache) =>
+        Path.Combine(cache, PackageCache.Runs) is var runs && Directory.Exists(runs) ? Directory.GetDirectories(runs) : [];
+
+    /// <summary>Lays a package out and loads it, as a drone does in its own process.</summary>
+    public static Outcome<LoadedTestPackage> Load(InstalledPackage package) =>
+        TestPackageContents.Read(package).TryGet(out var contents, out var problems)
+        && ApplicationFolder.Create(package, contents, "run").TryGet(out var run, out problems)
+            ? LoadedTestPackage.Load(package, contents, run.Folder)
+            : problems;
 
     public void Configure(string sources = "", string rest = "") =>
         File.WriteAllText(Path.Combine(Folder, "nuget.config"), $"<configuration><packageSources><clear />{sources}</packageSources>{rest}</configuration>");

@@ -76,7 +76,9 @@ internal sealed class DroneGroup(MemberLoops loops, ILoggerFactory loggers, Time
             AcceptsFromLeader = options.AcceptFromLeader || !connector.AcceptsOtherProcesses,
             LendsAccount = options.LendAccount || !connector.AcceptsOtherProcesses,
             AllowedTargets = new([.. options.AllowedTargets]),
+            GuardedSecrets = connector.AcceptsOtherProcesses ? [.. options.Secrets.Keys] : [],
         },
+        WroteFiles = run?.WroteFiles is { } take ? folder => take(id, folder) : null,
         Clock = clock,
         Life = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4)),
         Logger = loggers.CreateLogger<Drone>(),
@@ -96,4 +98,7 @@ internal sealed record LocalRun(
     /// and environment.
     /// </summary>
     public bool IsOfAuthor { get; init; }
+
+    /// <summary>Gets what takes the name of a drone, and the folder with the files that its test has written.</summary>
+    public Action<string, string>? WroteFiles { get; init; }
 }

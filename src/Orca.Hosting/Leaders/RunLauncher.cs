@@ -16,6 +16,7 @@ using Orca.Results.Console;
 using Orca.Results.Files;
 using Orca.Results.Series;
 using Orca.Runs;
+using Orca.Runs.Workers;
 
 namespace Orca.Hosting.Leaders;
 
@@ -59,6 +60,8 @@ internal sealed class RunLauncher(
         using var replaced = CancellationTokenSource.CreateLinkedTokenSource(ended.Token);
         var working = Task.CompletedTask;
         IRunSink? diagnosis = null;
+        LoadTestResult? result = null;
+        var written = new WrittenFiles();
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }
@@ -74,6 +77,7 @@ internal sealed class RunLauncher(
             LocalRun local = new(tests?.Tests, order.Isolation, order.Console, () => prepared is { NeedsProcess: true })
             {
                 IsOfAuthor = options.IsOfCommand && order.RunsPackage,
+                WroteFiles = written.Add,
             };
             working = StartDrones(DroneGroup.GetLocations(options), replaced.Token);
             if (order.Mode != LeaderMode.Start)
@@ -113,7 +117,7 @@ internal sealed class RunLauncher(
 
             return prepared.LeaderSendsPackages && leading.Sender!.Check(prepared.Lock) is { } tooLarge
                 ? new(ExitCode.BadInput, null, [tooLarge])
-                : await LeadAsync(run, leading, prepared).ConfigureAwait(false);
+                : result = await LeadAsync(run, leading, prepared).ConfigureAwait(false);
 
             Task StartDrones(IReadOnlyList<string?> locations, CancellationToken ct) => connector == shared
                 ? Task.CompletedTask
@@ -123,6 +127,7 @@ internal sealed class RunLauncher(
         {
             await ended.CancelAsync().ConfigureAwait(false);
             await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            ShowFiles(written.MoveTo(result?.Folder, result?.Report?.Drones.Length ?? 1), run, order);
             await ((diagnosis as IAsyncDisposable)?.DisposeAsync() ?? default).ConfigureAwait(false);
         }
     });
@@ -165,6 +170,21 @@ internal sealed class RunLauncher(
         {
             HostingLog.Broken(loggers.CreateLogger<LeaderService>(), e);
             return new(ExitCode.Aborted, null, [new($"Orca itself failed: {e.Message}") { Advice = "Please report this with the details from the log." }]);
+        }
+    }
+
+    private void ShowFiles(List<string> folders, OrcaRun run, RunOrder order)
+    {
+        foreach (var folder in folders)
+        {
+            if (order.Host.IsOfCommand && !order.IsOfRunner)
+            {
+                Console.Error.WriteLine($"The files that the test wrote are in {folder}");
+            }
+            else
+            {
+                WorkerLog.FilesKept(loggers.CreateLogger<LeaderService>(), run.Id, folder);
+            }
         }
     }
 

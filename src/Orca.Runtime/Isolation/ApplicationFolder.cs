@@ -1,42 +1,35 @@
-using System.Runtime.InteropServices;
 using Orca.Packages;
 
 namespace Orca.Isolation;
 
-/// <summary>A folder for one run, with the files of a test and its libraries where a build puts them. Disposing removes it.</summary>
-internal sealed partial class ApplicationFolder : IDisposable
+/// <summary>The files of a test and its libraries in a folder, where a build puts them.</summary>
+internal sealed class ApplicationFolder
 {
-    private readonly StagingFolder? _staging;
-    private readonly DirectoryInfo? _temporary;
+    private readonly InstalledPackage _package;
+    private readonly TestPackageContents _contents;
+    private readonly List<InstalledAsset> _loaded;
 
-    private ApplicationFolder(string cache, string main)
+    public ApplicationFolder(string folder, InstalledPackage package, TestPackageContents contents)
     {
-        try
-        {
-            _staging = new(cache);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The cache is read-only.
-            _temporary = Directory.CreateTempSubdirectory("orca-");
-        }
-
-        Folder = _staging?.Folder ?? _temporary!.FullName;
-        MainFile = Path.Combine(Folder, $"{main}.dll");
+        Folder = folder;
+        _package = package;
+        _contents = contents;
+        _loaded = BuildLayout.ChooseAssets(package, contents.Needs);
     }
 
     public string Folder { get; }
 
     /// <summary>Gets the path of the assembly that stands for the application.</summary>
-    public string MainFile { get; }
+    public string MainFile => Path.Combine(Folder, $"{_contents.MainAssembly}.dll");
 
     public string DepsFile => Path.ChangeExtension(MainFile, ".deps.json");
 
-    /// <summary>Gets the assets of the lock, each with its file in this folder.</summary>
-    public IReadOnlyList<InstalledAsset> Assets { get; private set; } = [];
+    /// <summary>Gets the assets that .NET loads, each with its file in this folder.</summary>
+    public IEnumerable<InstalledAsset> Assets =>
+        _loaded.Select(asset => asset with { File = Path.GetFullPath(BuildLayout.TargetOf(asset.Asset), Folder) });
 
-    /// <summary>Compares the files of a package with its lock, and lays them out.</summary>
-    public static Outcome<ApplicationFolder> Create(InstalledPackage package, TestPackageContents contents)
+    /// <summary>Compares the files of a package with its lock, and lays them out in a new folder for a run.</summary>
+    public static Outcome<RunFolder> Create(InstalledPackage package, TestPackageContents contents, string name)
     {
         if (package.Assets.FirstOrDefault(asset => FileHash.TryOf(asset.File, asset.PackageHash) != asset.Asset.Sha512) is { } changed)
         {
@@ -48,62 +41,33 @@ internal sealed partial class ApplicationFolder : IDisposable
             };
         }
 
-        ApplicationFolder? folder = null;
+        RunFolder? run = null;
         try
         {
-            folder = new(package.Cache.Folder, contents.MainAssembly);
-            folder.Fill(package, contents);
-            return folder;
+            run = new(package.Cache.Folder, name);
+            new ApplicationFolder(run.Folder, package, contents).Fill(run);
+            return run;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            folder?.Dispose();
+            run?.Close();
             return CacheProblems.Describe($"Creating a folder for {package.Lock.Root} in the package cache", package.Cache.Folder, e);
         }
     }
 
-    public void Dispose()
+    // Of several files with one path, the first counts.
+    private void Fill(RunFolder run)
     {
-        _staging?.Dispose();
-        try
+        run.Write(DepsFile, DependencyFile.DescribeApplication(_package, _contents, _loaded));
+        foreach (var asset in _loaded)
         {
-            _temporary?.Delete(recursive: true);
+            Action<string, string> add = BuildLayout.IsLibrary(asset.File) ? run.Link : run.Copy;
+            add(asset.File, BuildLayout.TargetOf(asset.Asset));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+
+        foreach (var (target, source) in BuildLayout.ListOtherFiles(_package, _loaded))
         {
-            // On Windows, a process holds the files that it has loaded.
+            run.Copy(source, target);
         }
     }
-
-    private void Fill(InstalledPackage package, TestPackageContents contents)
-    {
-        var loaded = BuildLayout.ChooseAssets(package, contents.Needs);
-        Assets = [.. loaded.Select(asset => asset with { File = Path.GetFullPath(BuildLayout.TargetOf(asset.Asset), Folder) })];
-
-        // First, because nothing may be written through a link.
-        File.WriteAllText(DepsFile, DependencyFile.DescribeApplication(package, contents, loaded));
-        foreach (var (target, source) in BuildLayout.ListFiles(package, loaded))
-        {
-            Add(source, Path.Combine(Folder, target));
-        }
-    }
-
-    // A hard link takes neither time nor space, but only works within one volume. On Windows, a loaded file would block the cache's copy.
-    private static void Add(string source, string target)
-    {
-        if (Path.Exists(target))
-        {
-            return;
-        }
-
-        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-        var isLinked = !OperatingSystem.IsWindows() && Link(source, target) == 0;
-        if (!isLinked)
-        {
-            File.Copy(source, target);
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Link(string source, string target);
 }

@@ -30,15 +30,19 @@ internal static class BuildLayout
     public static bool IsForOneRuntime(LockedAsset asset) =>
         asset.Kind != AssetKind.Satellite && asset.Path.StartsWith("runtimes/", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Lists all files. Of several with one target, the first counts.</summary>
-    public static IEnumerable<(string Target, string Source)> ListFiles(InstalledPackage package, List<InstalledAsset> loaded)
+    /// <summary>Whether a file is an assembly or a native library. A package's folder of native files can have others too.</summary>
+    public static bool IsLibrary(string file) =>
+        Path.GetExtension(file) is ".dll" or ".so" or ".dylib" || Path.GetFileName(file).Contains(".so.", StringComparison.Ordinal);
+
+    /// <summary>Lists the files that .NET doesn't load. Of several with one target, the first counts.</summary>
+    public static IEnumerable<(string Target, string Source)> ListOtherFiles(InstalledPackage package, List<InstalledAsset> loaded)
     {
         var cache = package.Cache;
         var folders = PlatformFiles.Of(package.Lock).Skip(1).ToDictionary(one => one.Id, cache.FolderOf, StringComparer.OrdinalIgnoreCase);
-        return loaded.Select(asset => (TargetOf(asset.Asset), asset.File))
-            .Concat(ListNeighbors(package, loaded))
+        return ListNeighbors(package, loaded)
             .Concat(ListCopies(package, folders))
-            .Concat(folders.Values.SelectMany(ListOwnFolders));
+            .Concat(folders.Values.SelectMany(ListOwnFolders))
+            .Concat(DistributionFiles.List(package, folders.Values));
     }
 
     // Such as the test's data, and symbols.

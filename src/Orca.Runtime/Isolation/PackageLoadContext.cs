@@ -28,7 +28,7 @@ internal static class PackageLoadContext
 
         var context = builder.Build();
         context.Resolving += BundledExtensions.Load;
-        context.ResolvingUnmanagedDll += (_, name) => Directory.Exists(folder.Folder) ? 0 : LoadFromCache(package, name);
+        context.ResolvingUnmanagedDll += (_, name) => File.Exists(folder.MainFile) ? 0 : LoadFromCache(package, name);
         return context;
     }
 
@@ -36,7 +36,7 @@ internal static class PackageLoadContext
     public static bool IsOfHost(PackagedAssembly assembly, ProcessNeeds needs) =>
         needs.Common.Contains(assembly) && ProcessNeeds.GetHostVersion(assembly.Name)?.Major >= assembly.Version.Major;
 
-    // A finalizer can make its first native call after the run, when the folder is gone. Its exception would end the process.
+    // A finalizer can make its first native call after the run, when its files are gone. Its exception would end the process.
     private static nint LoadFromCache(InstalledPackage package, string name)
     {
         string[] names = [name, $"lib{name}"];

@@ -8,8 +8,17 @@ namespace Orca.Isolation;
 /// <summary>The parameters of a scenario as configuration: those of the plan, overridden by those of the scenario, with secrets resolved.</summary>
 internal static class Parameters
 {
-    public static Outcome<ConfigurationRoot> Build(Scenario scenario, RunPlan plan, IReadOnlyDictionary<string, string> secrets)
+    /// <param name="scenario">The scenario.</param>
+    /// <param name="plan">Its plan.</param>
+    /// <param name="secrets">The secrets of the drone.</param>
+    /// <param name="readMissing">
+    /// For a program whose <c>SetUp</c> runs on the leader, and may be the only code that needs a secret. A missing secret is then
+    /// a problem only when the test reads it, and this gets that problem.
+    /// </param>
+    public static Outcome<ConfigurationRoot> Build(
+        Scenario scenario, RunPlan plan, IReadOnlyDictionary<string, string> secrets, Action<Problem>? readMissing = null)
     {
+        var missing = new Dictionary<string, Problem>(StringComparer.OrdinalIgnoreCase);
         var values = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
         var problems = new SortedDictionary<string, Problem>(StringComparer.OrdinalIgnoreCase);
         foreach (var (key, value) in plan.Parameters.SetItems(scenario.Parameters))
@@ -24,7 +33,8 @@ internal static class Parameters
             }
             else
             {
-                problems[key] = new Problem($"Parameter '{key}' of scenario '{scenario.Name}' is the secret '{secret}', which this drone doesn't have.")
+                IDictionary<string, Problem> unmet = readMissing is null ? problems : missing;
+                unmet[key] = new Problem($"Parameter '{key}' of scenario '{scenario.Name}' is the secret '{secret}', which this drone doesn't have.")
                 {
                     Advice = $"Set Orca:Secrets:{secret} in the drone's configuration, or the variable Orca__Secrets__{secret}.",
                 };
@@ -41,7 +51,22 @@ internal static class Parameters
         }
 
         return problems.Count == 0
-            ? new ConfigurationRoot([new MemoryConfigurationProvider(new MemoryConfigurationSource { InitialData = values })])
+            ? new ConfigurationRoot([new Values(values, missing, readMissing)])
             : problems.Values.ToImmutableArray();
+    }
+
+    private sealed class Values(Dictionary<string, string?> values, Dictionary<string, Problem> missing, Action<Problem>? readMissing)
+        : MemoryConfigurationProvider(new() { InitialData = values })
+    {
+        public override bool TryGet(string key, out string? value)
+        {
+            if (!missing.TryGetValue(key, out var problem))
+            {
+                return base.TryGet(key, out value);
+            }
+
+            readMissing!(problem);
+            throw new InvalidOperationException(problem.ToString());
+        }
     }
 }

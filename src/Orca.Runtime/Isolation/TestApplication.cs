@@ -9,7 +9,6 @@ internal static class TestApplication
 {
     public static void Enter(ApplicationFolder folder, TestPackageContents contents, AssemblyLoadContext context)
     {
-        var drone = Path.GetDirectoryName(Assembly.GetEntryAssembly()!.Location)!;
         var own = contents.Needs.Private.Concat(contents.Needs.Common)
             .Where(assembly => !PackageLoadContext.IsOfHost(assembly, contents.Needs))
             .Select(assembly => assembly.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
@@ -18,16 +17,8 @@ internal static class TestApplication
         AssemblyLoadContext.Default.Resolving += (_, name) => own.Contains(name.Name!) ? context.LoadFromAssemblyName(name) : null;
         Assembly.SetEntryAssembly(context.LoadFromAssemblyName(new(contents.MainAssembly)));
         DescribeFiles(folder, own);
-
-        // Tests may also use files of the drone.
-        var paths = new NamedPaths(Path.GetDirectoryName(contents.Needs.Private.First(main => main.Name == contents.MainAssembly).File)!);
-        if (paths.AreMissingIn(Environment.CurrentDirectory))
-        {
-            CurrentFolder.MoveTo(folder.Folder, paths.FindIn(Environment.CurrentDirectory));
-        }
-
-        var baseFolder = paths.AreFoundIn(drone) && !paths.AreMissingIn(drone) ? drone : folder.Folder;
-        AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", baseFolder + Path.DirectorySeparatorChar);
+        Environment.CurrentDirectory = folder.Folder;
+        AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", folder.Folder + Path.DirectorySeparatorChar);
     }
 
     // The runtime has already read these properties, so they only change for libraries.

@@ -7,6 +7,9 @@ namespace Orca.Packages;
 /// <summary>The cache: extracted packages in folders by ID and version. Adding and removing a package is one rename, so other processes see all of it or nothing.</summary>
 internal sealed class PackageCache(string folder)
 {
+    /// <summary>The subfolder with a folder for each run, and the file in that folder which the run holds open.</summary>
+    public const string Runs = ".runs", RunMarker = ".orca-run";
+
     public string Folder { get; } = Path.GetFullPath(folder);
 
     public VersionFolderPathResolver Paths { get; } = new(Path.GetFullPath(folder));
@@ -61,7 +64,7 @@ internal sealed class PackageCache(string folder)
         }
     }
 
-    /// <summary>All complete packages.</summary>
+    /// <summary>All complete packages, and the folders of runs.</summary>
     public IEnumerable<CacheEntry> Entries()
     {
         if (!Directory.Exists(Folder))
@@ -69,7 +72,14 @@ internal sealed class PackageCache(string folder)
             yield break;
         }
 
-        foreach (var marker in Directory.EnumerateFiles(Folder, PackagingCoreConstants.NupkgMetadataFileExtension, new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2, AttributesToSkip = FileAttributes.ReparsePoint }))
+        var twoDown = new EnumerationOptions
+        {
+            RecurseSubdirectories = true,
+            MaxRecursionDepth = 2,
+            AttributesToSkip = FileAttributes.ReparsePoint,
+        };
+        string[] markers = [PackagingCoreConstants.NupkgMetadataFileExtension, RunMarker];
+        foreach (var marker in markers.SelectMany(name => Directory.EnumerateFiles(Folder, name, twoDown)))
         {
             var folder = Path.GetDirectoryName(marker)!;
             if (!folder.StartsWith(Path.Combine(Folder, StagingFolder.Parent), StringComparison.Ordinal) && TryGetBytes(folder) is { } bytes)
@@ -84,7 +94,8 @@ internal sealed class PackageCache(string folder)
     {
         try
         {
-            return new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+            var all = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+            return new DirectoryInfo(folder).EnumerateFiles("*", all).Sum(file => file.Length);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -106,7 +117,7 @@ internal sealed class PackageCache(string folder)
     }
 }
 
-/// <summary>An extracted package in the cache.</summary>
+/// <summary>An extracted package in the cache, or the folder of a run.</summary>
 /// <param name="Folder">Its folder.</param>
 /// <param name="Marker">The file that is written last, and held while a run uses the package.</param>
 /// <param name="Bytes">The size of its files.</param>

@@ -17,6 +17,8 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
     /// <summary>The test that stands for the scenarios of a program. A packed program's plan uses it for all its scenarios.</summary>
     public const string ProgramTest = "program";
 
+    public const string ResultsCall = "Results";
+
     private const string PlanFileName = "orca.json";
 
     /// <summary>Gets the test that stands for the scenarios of the package's program, or null if the package isn't a program that calls <c>LoadTest.RunAsync</c>.</summary>
@@ -33,6 +35,9 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
 
     /// <summary>Gets the methods of <c>LoadTest</c> that the package calls, but that take effect only if the program leads the run itself.</summary>
     public ImmutableArray<string> LeaderCalls { get; init; } = [];
+
+    /// <summary>Gets whether the package's program has a <c>SetUp</c> or a <c>TearDown</c>.</summary>
+    public bool HasLeaderCode => LeaderCalls.Any(call => call != ResultsCall);
 
     /// <summary>Reads an installed package; a problem if it has no tests, two tests with one name, or references that can't be satisfied here.</summary>
     public static Outcome<TestPackageContents> Read(InstalledPackage package)
@@ -109,7 +114,7 @@ internal sealed record TestPackageContents(string? PlanJson, ImmutableArray<Test
     private static IEnumerable<string> FindLeaderCalls(AssemblyMetadata assembly) =>
         from member in assembly.Reader.MemberReferences.Select(assembly.Reader.GetMemberReference)
         let name = assembly.Reader.GetString(member.Name)
-        where name is "SetUp" or "TearDown" or "Results"
+        where name is "SetUp" or "TearDown" or ResultsCall
             && member.Parent.Kind == HandleKind.TypeReference && assembly.Resolve(member.Parent)?.FullName == "Orca.LoadTest"
         select name;
 

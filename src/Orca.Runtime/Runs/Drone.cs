@@ -278,6 +278,9 @@ internal sealed record DroneOptions
     /// <summary>Whether its leader writes to the same console, and so says there why the drone has declined or failed.</summary>
     public bool SharesConsole { get; init; }
 
+    /// <inheritdoc cref="Workers.WorkerAssignment.WroteFiles"/>
+    public Action<string>? WroteFiles { get; init; }
+
     public required SwarmNames Names { get; init; }
 
     public required ISwarmStore Store { get; init; }

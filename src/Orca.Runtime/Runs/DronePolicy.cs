@@ -20,6 +20,9 @@ internal sealed record DronePolicy(IReadOnlyList<string> AllowedPackages)
     /// <summary>Whether a plan can log in with the account that the drone runs as. Default: no.</summary>
     public bool LendsAccount { get; init; }
 
+    /// <summary>The secrets that it gives out only if <see cref="AllowedTargets"/> says where they can go. Default: none.</summary>
+    public IReadOnlyCollection<string> GuardedSecrets { get; init; } = [];
+
     /// <summary>Returns why the drone declines the test of a run, or null.</summary>
     public Problem? Refuse(PackageLock pinned, bool isFromLeader)
     {
@@ -57,6 +60,15 @@ internal sealed record DronePolicy(IReadOnlyList<string> AllowedPackages)
             return new($"AllowedTargets ({AllowedTargets}) does not allow {forbidden}.")
             {
                 Advice = "Add it to AllowedTargets of this drone if it may be put under load.",
+            };
+        }
+
+        var guarded = SecretMask.ListNamed(plan).Intersect(GuardedSecrets, StringComparer.OrdinalIgnoreCase);
+        if (AllowedTargets.Patterns.IsEmpty && guarded.FirstOrDefault() is { } secret)
+        {
+            return new($"The plan needs the secret '{secret}', and this drone gives out secrets only if it has AllowedTargets.")
+            {
+                Advice = "Start it with --allow-target (Orca:AllowedTargets) for each host that may get them.",
             };
         }
 

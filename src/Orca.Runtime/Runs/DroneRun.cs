@@ -123,6 +123,7 @@ internal sealed partial class DroneRun(
         Location = options.Location,
         RequestStop = membership.RequestStop,
         Logged = options.SharesConsole ? null : _testLog.Add,
+        WroteFiles = options.WroteFiles,
         Receive = Document.LeaderSendsPackages && options is { Policy.AcceptsFromLeader: true, Chunks: { } chunks } ? new PackageReceiver(options, chunks, Document.Run).ReceiveAsync : null,
     };
 

@@ -91,6 +91,14 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
             return unknown;
         }
 
+        if (skipped.Remove(TestPackageContents.ResultsCall) is [_, ..] needed)
+        {
+            return new Problem($"{pinned.Root.Id} needs its {string.Join(" and ", needed)}, which can't run when it starts as a package.")
+            {
+                Advice = "Start the file itself with 'orca run', or move that code into a test class that implements ISwarmSetup.",
+            };
+        }
+
         var prepared = Finish(plan, pinned, request.Drones, skipped);
         return prepared with
         {

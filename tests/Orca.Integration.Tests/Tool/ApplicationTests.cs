@@ -29,7 +29,7 @@ public sealed class ApplicationTests : IDisposable
             "[TypeConverter(typeof(SkuConverter))] public class Sku; public class SkuConverter : TypeConverter;");
 
         await AssertChecksAsync(test.Depends("AngleSharp", "1.0.0"), "entry isolated dependencies converter namesake generated base");
-        Assert.Empty(Workshop.GetStaged(_shop.Cache));
+        Assert.Empty(Workshop.GetRunFolders(_shop.Cache));
     }
 
     [Fact]
@@ -46,21 +46,17 @@ public sealed class ApplicationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("appsettings.json", "", "packed")]
-    [InlineData("words.txt", "words.txt", "here")]
-    [InlineData("forms/order.json", "forms/order.json", "packed")]
-    public async Task Run_FileIsPacked_IsFoundUnlessTheCurrentFolderHasItToo(string file, string named, string expected)
+    [InlineData("appsettings.json", "")]
+    [InlineData("words.txt", "words.txt")]
+    [InlineData("forms/order.json", "forms/order.json")]
+    public async Task Run_FileIsPacked_IsFoundWhateverTheCurrentFolderHas(string file, string named)
     {
         File.WriteAllText(Path.Combine(_shop.Folder, "appsettings.json"), "here");
         File.WriteAllText(Path.Combine(_shop.Folder, "words.txt"), "here");
         var path = named.Length > 0 ? $"\"{named}\"" : "string.Format(\"app{0}.json\", \"settings\")";
 
-        await AssertChecksAsync(Checking($"user.Check(File.ReadAllText({path}), true);").File($"lib/net10.0/{file}", "packed"), expected);
+        await AssertChecksAsync(Checking($"user.Check(File.ReadAllText({path}), true);").File($"lib/net10.0/{file}", "packed"), "packed");
     }
-
-    [Fact]
-    public Task Run_CodeNamesAFileBesideTheDrone_KeepsThatBaseFolder() => AssertChecksAsync(
-        Checking("""user.Check("found", File.Exists(Path.Combine(AppContext.BaseDirectory, "Orca.Tool.deps.json")));"""), "found");
 
     [Fact]
     public async Task Run_OnTheAuthorsMachine_HasTheirVariablesAndConsole()
@@ -87,20 +83,6 @@ public sealed class ApplicationTests : IDisposable
             public ValueTask RunAsync(VirtualUser user, CancellationToken ct) { {{body}} return default; } }
         {{types}}
         """);
-
-    [Fact]
-    public async Task Run_InItsOwnFolder_ReadsAndWritesTheFilesOfTheCurrentOne()
-    {
-        File.WriteAllText(Path.Combine(_shop.Folder, "local.txt"), "here");
-        var test = Checking("""
-            user.Check(File.ReadAllText("data/a.txt") + File.ReadAllText("local.txt"), true);
-            File.WriteAllText("ids.out", "17");
-            """);
-
-        await AssertChecksAsync(test.File("lib/net10.0/data/a.txt", "packed-"), "packed-here");
-
-        Assert.Equal("17", File.ReadAllText(Path.Combine(_shop.Folder, "ids.out")));
-    }
 
     private async Task<OrcaProcess> AssertChecksAsync(TestPackage package, string passed)
     {

@@ -17,7 +17,7 @@ public sealed class RunOptionsTests : IDisposable
         var test = LoadTest.Create(args);
         var page = test.Parameter("page", "home");
         _ = test.Parameter("file", "") is { Length: > 0 } file ? DataFeed.Circular(test.Data(file).ReadCsv(row => row["name"])) : null;
-        await test.Scenario("requests", Load.Users(1).For(hours: 1), async (user, ct) => await user.Http.GetStringAsync(page, ct)).SetUp(_ => Task.CompletedTask).RunAsync();
+        await test.Scenario("requests", Load.Users(1).For(hours: 1), async (user, ct) => await user.Http.GetStringAsync(page, ct)).RunAsync();
         """;
 
     private readonly TempFolder _folder = new();
@@ -74,7 +74,22 @@ public sealed class RunOptionsTests : IDisposable
         Assert.Equal(target.Requests.Count, (int)report["totals"]!["ok"]!);
         Assert.Equal(["GET /v2/shop|||"], target.Requests.Distinct());
         Assert.Single(Directory.GetFiles(_folder.At("out"), "report.html", SearchOption.AllDirectories));
-        Assert.Equal(source is "orca.json" or "load@1.0.0", ended.Error.Contains("This run skips SetUp of load"));
+    }
+
+    [Theory]
+    [InlineData("SetUp")]
+    [InlineData("TearDown")]
+    public async Task Run_PackageOfAProgramWithLeaderCode_IsRefusedBeforeTheLoad(string call)
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        _folder.Write("nuget.config", "<configuration><packageSources><clear /></packageSources></configuration>");
+        var program = CompiledProgram.Create(_folder, Source.Replace(".RunAsync()", $".{call}(ct => Task.CompletedTask).RunAsync()"));
+        new TestPackage("load").File("lib/net10.0/load.dll", File.ReadAllBytes(program)).File("orca.json", Plan).WriteTo(_folder.At("feed"));
+
+        var ended = await OrcaProcess.RunAsync(_folder.Path, $"run load@1.0.0 -t {target.Url} -f feed --cache cache".Split(' '));
+
+        Assert.Matches($"load needs its {call}, .* ISwarmSetup", ended.Error);
+        Assert.Equal((ExitCode.BadInput, 0), (ended.ExitCode, target.Requests.Count));
     }
 
     [Theory]

@@ -31,7 +31,7 @@ public sealed class LoadedTestPackageTests : IDisposable
         var clock = new Microsoft.Extensions.Time.Testing.FakeTimeProvider(new DateTimeOffset(2031, 1, 1, 0, 0, 0, TimeSpan.Zero));
         var plan = Plan(Scenario("buy", ("basket", new ParameterValue("large"))), ("catalog", new ParameterValue("small")), ("basket", new ParameterValue("tiny")), ("login:user", new ParameterValue(null, "shop-login")));
 
-        await using var test = Workshop.Good(await package.ConstructAsync(plan.Scenarios[0], plan, new Dictionary<string, string> { ["shop-login"] = "s3cret" }, clock, _log, TestContext.Current.CancellationToken));
+        await using var test = Workshop.Good(await package.ConstructAsync(plan.Scenarios[0], Workshop.Good(Parameters.Build(plan.Scenarios[0], plan, new Dictionary<string, string> { ["shop-login"] = "s3cret" })), clock, _log, TestContext.Current.CancellationToken));
         await test.Test.RunAsync(null!, TestContext.Current.CancellationToken);
 
         Assert.Equal("large small s3cret 2031", Assert.Single(_log.Lines));
@@ -39,12 +39,25 @@ public sealed class LoadedTestPackageTests : IDisposable
     }
 
     [Fact]
-    public async Task Construct_MissingSecret_NamesItsKey()
+    public void Parameters_MissingSecretOfAProgramWithSetUp_IsAProblemOnlyWhenItIsRead()
     {
-        await using var package = await LoadAsync(TestPackage.WithTest("Acme.Tests"));
+        var plan = Plan(Scenario("sample"), ("admin", new ParameterValue(null, "shop-admin")), ("page", new ParameterValue("home")));
+        List<Problem> read = [];
+
+        var parameters = Workshop.Good(Parameters.Build(plan.Scenarios[0], plan, new Dictionary<string, string>(), read.Add));
+
+        Assert.Equal("home", Assert.Single(parameters.GetChildren()).Value);
+        Assert.Empty(read);
+        Assert.Contains("the secret 'shop-admin'", Assert.Throws<InvalidOperationException>(() => parameters["Admin"]).Message);
+        Assert.Contains("Orca:Secrets:shop-admin", Assert.Single(read).Advice);
+    }
+
+    [Fact]
+    public void Parameters_MissingSecret_NamesItsKey()
+    {
         var plan = Plan(Scenario("sample"), ("login", new ParameterValue(null, "shop-login")));
 
-        var problem = Workshop.OnlyProblem(await package.ConstructAsync(plan.Scenarios[0], plan, new Dictionary<string, string>(), TimeProvider.System, _log, TestContext.Current.CancellationToken));
+        var problem = Workshop.OnlyProblem(Parameters.Build(plan.Scenarios[0], plan, new Dictionary<string, string>()));
 
         Assert.Contains("Parameter 'login' of scenario 'sample' is the secret 'shop-login'", problem.What);
         Assert.Contains("Orca:Secrets:shop-login", problem.Advice);
@@ -137,7 +150,7 @@ public sealed class LoadedTestPackageTests : IDisposable
 
         Assert.Equal(
             "Acme.Tests 1.0.0 needs System.Text.Json 99, which the drone's own process doesn't have. Set Orca:Isolation (--isolation) to Process.",
-            Workshop.OnlyProblem(LoadedTestPackage.Load(installed)).ToString());
+            Workshop.OnlyProblem(Workshop.Load(installed)).ToString());
     }
 
     [Theory]
@@ -173,6 +186,7 @@ public sealed class LoadedTestPackageTests : IDisposable
         await using var test = Workshop.Good(await ConstructAsync(package, "call"));
 
         await package.DisposeAsync();
+        RunFolder.Remove(Path.GetDirectoryName(package.AssemblyFile)!);
 
         Assert.False(File.Exists(package.AssemblyFile));
         Assert.Equal(Environment.ProcessId, test.Test.GetHashCode());
@@ -201,7 +215,7 @@ public sealed class LoadedTestPackageTests : IDisposable
         var installed = await _shop.InstallAsync(TestPackage.WithTest("Acme.Tests"));
         await File.WriteAllBytesAsync(installed.Assets[0].File, TestCompiler.Compile("Acme.Tests", $"public sealed class SampleTest : ILoadTest {{ {Run} int _evil; }}"), TestContext.Current.CancellationToken);
 
-        Assert.Contains("lib/net10.0/Acme.Tests.dll of Acme.Tests 1.0.0 was changed after its installation", Workshop.OnlyProblem(LoadedTestPackage.Load(installed)).What);
+        Assert.Contains("lib/net10.0/Acme.Tests.dll of Acme.Tests 1.0.0 was changed after its installation", Workshop.OnlyProblem(Workshop.Load(installed)).What);
     }
 
     [Fact]
@@ -268,7 +282,7 @@ public sealed class LoadedTestPackageTests : IDisposable
     [MethodImpl(MethodImplOptions.NoInlining)]
     private async Task<(Problem? Problem, WeakReference Context)> LoadRunUnloadAsync(InstalledPackage installed, string test)
     {
-        var package = Workshop.Good(LoadedTestPackage.Load(installed));
+        var package = Workshop.Good(Workshop.Load(installed));
         var context = await RunAsync(package, test);
         return (await package.UnloadAsync(TimeProvider.System, TestContext.Current.CancellationToken), context);
     }
@@ -281,12 +295,12 @@ public sealed class LoadedTestPackageTests : IDisposable
         return new WeakReference(System.Runtime.Loader.AssemblyLoadContext.GetLoadContext(test.Test.GetType().Assembly));
     }
 
-    private async Task<LoadedTestPackage> LoadAsync(TestPackage package) => Workshop.Good(LoadedTestPackage.Load(await _shop.InstallAsync(package)));
+    private async Task<LoadedTestPackage> LoadAsync(TestPackage package) => Workshop.Good(Workshop.Load(await _shop.InstallAsync(package)));
 
     private Task<Outcome<ConstructedTest>> ConstructAsync(LoadedTestPackage package, string test)
     {
         var plan = Plan(Scenario(test));
-        return package.ConstructAsync(plan.Scenarios[0], plan, new Dictionary<string, string>(), TimeProvider.System, _log, TestContext.Current.CancellationToken);
+        return package.ConstructAsync(plan.Scenarios[0], Workshop.Good(Parameters.Build(plan.Scenarios[0], plan, new Dictionary<string, string>())), TimeProvider.System, _log, TestContext.Current.CancellationToken);
     }
 
     private static Scenario Scenario(string test, params (string Key, ParameterValue Value)[] parameters) => new()

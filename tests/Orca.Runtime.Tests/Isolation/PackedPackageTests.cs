@@ -35,9 +35,9 @@ public sealed class PackedPackageTests : IDisposable
         var pinned = Workshop.Good(resolved);
         var installed = await _shop.InstallAsync(Workshop.Good(PackageLockJson.Read(PackageLockJson.Write(pinned))), leader with { CacheFolder = Path.Combine(_shop.Folder, "drone") });
         var contents = Workshop.Good(TestPackageContents.Read(installed));
-        await using var package = Workshop.Good(LoadedTestPackage.Load(installed));
+        await using var package = Workshop.Good(Workshop.Load(installed));
         var scenario = new Scenario { Name = "book", Test = "book", Load = [], MaxUsers = 1 };
-        await using var test = Workshop.Good(await package.ConstructAsync(scenario, new RunPlan { Name = "p", Scenarios = [scenario] }, new Dictionary<string, string>(), TimeProvider.System, _log, TestContext.Current.CancellationToken));
+        await using var test = Workshop.Good(await package.ConstructAsync(scenario, new([]), TimeProvider.System, _log, TestContext.Current.CancellationToken));
         var options = new LoadEngineOptions
         {
             RunId = "r",

@@ -114,6 +114,9 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 
     /// <summary>Gets a sample of the test's warnings and errors, on any thread. Default: nothing does.</summary>
     public Action<TestLogEntry>? Logged { get; init; }
+
+    /// <summary>Gets the folder with the files that the test has written, after the run. Default: the drone's log names it.</summary>
+    public Action<string>? WroteFiles { get; init; }
 }
 
 /// <summary>The place of a drone among the drones of a run.</summary>

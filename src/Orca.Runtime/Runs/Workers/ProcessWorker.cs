@@ -37,6 +37,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
     private ChildProcess? _child;
     private TestOutput? _output;
     private PackageLease? _packageLease;
+    private TestFiles? _files;
     private Task _watchingExit = Task.CompletedTask;
     private OwnedLoop? _watchingLoad;
     private Problem? _exitProblem;
@@ -173,7 +174,6 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             child.Send(FrameCodec.Encode(FrameKind.End, []));
             await Task.WhenAny(child.Ended, Task.Delay(ExitTimeout, options.Clock));
             await child.DisposeAsync();
-            StagingFolder.Sweep(Packages.CacheFolder);
             if (_output!.Dropped > 0)
             {
                 WorkerLog.OutputTotal(_logger, _assignment!.RunId, _output.Dropped);
@@ -186,6 +186,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             await _watchingLoad.DisposeAsync();
         }
 
+        _files?.Dispose();
         _packageLease?.Dispose();
         _snapshots.Writer.TryComplete();
         _completion.TrySetResult(null);
@@ -206,7 +207,10 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             WorkerLog.NoCultures(_logger, assignment.RunId);
         }
 
-        return TestPackageContents.Read(installed).TryGet(out var contents, out problems) ? runtime.Configure(options.Host, installed, contents) : problems;
+        return TestPackageContents.Read(installed).TryGet(out var contents, out problems)
+            && TestFiles.Create(installed, contents, assignment, Packages, options.Clock, _logger).TryGet(out _files, out problems)
+                ? runtime.Configure(options.Host, installed, contents)
+                : problems;
     }
 
     private PrepareBody CreatePrepareBody(int request) => new()
@@ -219,6 +223,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         Plan = PlanFile.Write(Plan),
         Lock = PackageLockJson.Write(_assignment.Lock),
         CacheFolder = Path.GetFullPath(Packages.CacheFolder),
+        TestFolder = _files?.Folder,
         Culture = _assignment.Culture ?? CultureInfo.CurrentCulture.Name,
         Secrets = NamedSecrets(),
         Targets = _assignment.Targets.Patterns,
@@ -229,14 +234,8 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
     private bool IsLogged(LogLevel level) =>
         level == LogLevel.None || _logger.IsEnabled(level) || options.Loggers.CreateLogger(_assignment!.Lock.Root.Id).IsEnabled(level);
 
-    private Dictionary<string, string> NamedSecrets() => Plan.Scenarios
-        .SelectMany(scenario => Plan.Parameters.SetItems(scenario.Parameters).Values)
-        .Select(value => value.Secret)
-        .Concat(Plan.Scenarios.SelectMany(scenario => scenario.Http.Secrets))
-        .OfType<string>()
-        .Distinct(StringComparer.OrdinalIgnoreCase)
-        .Where(options.Secrets.ContainsKey)
-        .ToDictionary(name => name, name => options.Secrets[name]);
+    private Dictionary<string, string> NamedSecrets() =>
+        SecretMask.ListNamed(Plan).Where(options.Secrets.ContainsKey).ToDictionary(name => name, name => options.Secrets[name]);
 
     private async Task<ResponseBody> RequestAsync<T>(FrameKind kind, Func<int, T> body, CancellationToken ct)
     {

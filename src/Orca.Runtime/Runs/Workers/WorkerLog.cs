@@ -13,6 +13,9 @@ internal static partial class WorkerLog
     [LoggerMessage(1130, LogLevel.Warning, "The test of run {Run} has only the invariant culture, and can't use SqlClient, because ICU (libicu) isn't installed")]
     public static partial void NoCultures(ILogger logger, string run);
 
+    [LoggerMessage(1131, LogLevel.Information, "The files that the test of run {Run} wrote are in {Folder}")]
+    public static partial void FilesKept(ILogger logger, string run, string folder);
+
     [LoggerMessage(1122, LogLevel.Information, "The test of run {Run} wrote: {Line}")]
     public static partial void TestWrote(ILogger logger, string run, string line);
 

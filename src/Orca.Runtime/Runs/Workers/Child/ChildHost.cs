@@ -73,7 +73,9 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
             RedirectStandardInput = !SharesConsole,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            CreateNoWindow = true,
+
+            // On Windows, that is an invisible console, which nobody can type into.
+            CreateNoWindow = !SharesConsole,
         };
         environment.Restrict(start.Environment);
 

@@ -27,6 +27,9 @@ internal static partial class ChildProgram
             return 2;
         }
 
+        // On Windows, Ctrl-C reaches every process of a console. The drone ends this one, after the test's teardown.
+        using var interrupts = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
+        using var breaks = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, signal => signal.Cancel = true);
         ProcessGroup.Lead();
         ProcessGroup.WakeWhenOrphaned();
         OwnProcess.Tune();

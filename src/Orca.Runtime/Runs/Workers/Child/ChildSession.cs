@@ -154,6 +154,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
             Clock = TimeProvider.System,
             Loggers = _loggers,
             OwnsProcess = true,
+            TestFolder = body.TestFolder,
         });
         var assignment = new WorkerAssignment(body.RunId, body.Drone, body.Life, plan, pinned)
         {

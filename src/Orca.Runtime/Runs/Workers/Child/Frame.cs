@@ -120,6 +120,9 @@ internal sealed record PrepareBody
 
     public required string CacheFolder { get; init; }
 
+    /// <summary>The folder in which the drone has laid out the package, or null for the built-in test.</summary>
+    public string? TestFolder { get; init; }
+
     /// <summary>The name of the test's current culture. Default: the invariant one.</summary>
     public string Culture { get; init; } = "";
 
