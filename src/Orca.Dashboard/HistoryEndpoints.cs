@@ -55,8 +55,8 @@ internal sealed class HistoryEndpoints(VisibleRuns visible, RunCatalog catalog, 
     private async Task<IResult> ShowRunAsync(Visit visit)
     {
         var all = await visible.ListFinishedAsync(visit, waitsForStore: true);
-        var id = visit.Route("run");
-        if (all.Runs.Where(run => run.Summary.Id == id).MinBy(run => run.Report is not null) is not { } found)
+        var named = all.Runs.Where(run => RunIdentity.Names(visit.Route("run"), run.Summary.Id, run.Summary.Announced));
+        if (named.MinBy(run => run.Report is not null) is not { } found)
         {
             return visit.Reject(StatusCodes.Status404NotFound, all.Problem?.What ?? "The history has no such run.");
         }

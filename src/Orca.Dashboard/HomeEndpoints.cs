@@ -21,6 +21,7 @@ internal sealed class HomeEndpoints(
     VisibleRuns visible,
     RecentChanges changes,
     StartChecker checker,
+    StartChoices choices,
     OrcaRunner runner,
     RunFinder finder,
     RunGate gate,
@@ -92,29 +93,52 @@ internal sealed class HomeEndpoints(
 
     private async Task<IResult> CompareAsync(Visit visit)
     {
-        var folders = visit.Context.Request.Query["run"].OfType<string>().Distinct().ToList();
-        if (folders.Count is < 2 or > MostCompared)
+        var references = visit.Context.Request.Query["run"].OfType<string>().Distinct().ToList();
+        if (references.Count is < 2 or > MostCompared)
         {
             return visit.Reject(StatusCodes.Status400BadRequest, $"Tick 2 to {MostCompared} runs to compare them.");
         }
 
         List<RunReport> reports = [];
-        foreach (var folder in folders)
+        foreach (var reference in references)
         {
-            if (await visible.FindReportAsync(visit, folder) is not { } run)
+            var (report, rejection) = await ReadComparedAsync(visit, reference);
+            if (report is null)
             {
-                return NotFound(visit);
-            }
-
-            if (!(await run.ReadAsync(visit.Aborted)).TryGet(out var report, out _))
-            {
-                return RunPage.ShowDamaged(visit, run);
+                return rejection!;
             }
 
             reports.Add(report);
         }
 
         return ComparePage.Show(visit, [.. reports.OrderBy(report => report.EndTime)]);
+    }
+
+    // Another replica has shown the list, so this one may have the run only in Redis so far.
+    private async Task<(RunReport? Report, IResult? Rejection)> ReadComparedAsync(Visit visit, string reference)
+    {
+        if ((await visible.FindReportAsync(visit, reference) ?? await visible.FindReportOfRunAsync(visit, reference)) is { } past
+            && (!past.IsUnfinished || !swarm.IsSwarm || past.Folder == reference))
+        {
+            return (await past.ReadAsync(visit.Aborted)).TryGet(out var report, out _)
+                ? (report, null)
+                : (null, RunPage.ShowDamaged(visit, past));
+        }
+
+        try
+        {
+            if (await runner.FindForAsync(visit.Context.User, reference, visit.Aborted) is { } run
+                && await finder.HasEndedAsync(run, visit.Aborted) && run.Tracker.News.Result?.Report is { } report)
+            {
+                return (report, null);
+            }
+        }
+        catch (IOException e)
+        {
+            return (null, visit.Defer(e.Message));
+        }
+
+        return (null, visit.Reject(StatusCodes.Status404NotFound, "This host has no report of one of the ticked runs. Tick others."));
     }
 
     private async Task<IResult> DescribeSwarmAsync(Visit visit)
@@ -132,10 +156,11 @@ internal sealed class HomeEndpoints(
     private async Task<IResult> CheckAsync(Visit visit, StartForm form)
     {
         var check = await checker.CheckAsync(visit, form);
-        if (check.Prepared is { } prepared
-            && await gate.AskToStartAsync(visit.Context.User, prepared, isProbe: true, visit.Aborted) is { Refusal: { } refusal } answer)
+        if (check.Prepared is { } prepared && await choices.ProbeAsync(visit, prepared) is { Refusal: { } refusal } answer)
         {
-            check.Refuse(new(answer.HasReason ? null : check.File is null ? "package" : "file", refusal.What));
+            var allowed = await choices.ListEnvironmentsAsync(visit, form, check.Source, prepared);
+            var field = answer.HasReason ? null : check.Source.File is null ? "package" : "file";
+            check.Refuse(StartChoices.AskForEnvironment(form, prepared, allowed) ?? new(field, refusal.What), allowed);
         }
 
         return Visit.Json(check);
@@ -164,7 +189,10 @@ internal sealed class HomeEndpoints(
 
         try
         {
-            var caller = new Caller(visit.Context.User, form.Key, JsonSerializer.Serialize(form, Visit.JsonOptions), form.ListFields());
+            var caller = new Caller(visit.Context.User, form.Key, JsonSerializer.Serialize(form, Visit.JsonOptions), form.ListFields())
+            {
+                Lease = check.Lease,
+            };
             var run = await runner.StartAsync(check.Options, check.Prepared!, caller, CancellationToken.None);
             DashboardLog.Commanded(logger, run.Id, visit.User, $"starts {check.Prepared!.Lock.Root}.");
 
@@ -174,9 +202,13 @@ internal sealed class HomeEndpoints(
         }
         catch (OrcaStartException e)
         {
+            var allowed = e.IsForbidden ? await choices.ListEnvironmentsAsync(visit, form, check.Source, check.Prepared!) : [];
             var text = e.Problems[0].ToString();
             return e switch
             {
+                _ when StartChoices.AskForEnvironment(form, check.Prepared!, allowed) is { } note =>
+                    visit.Reject(StatusCodes.Status403Forbidden, note.Text, note.Field),
+                { Problems: [{ IsTemporary: true }, ..] } => visit.Defer(text),
                 { IsForbidden: true } => visit.Reject(StatusCodes.Status403Forbidden, text),
                 { IsTransient: true } => visit.Defer(text, StatusCodes.Status409Conflict),
                 { Problems: [{ Code: ProblemCode.KeyInUse }] } => visit.Reject(StatusCodes.Status422UnprocessableEntity, text, "key"),

@@ -31,7 +31,7 @@ public static class OrcaDashboardExtensions
             OrcaHostingExtensions.AddRunner(services);
             services.AddSingleton<DashboardRole>().AddSingleton<AccessGuard>().AddSingleton<StartChecker>().AddSingleton<TestFolder>();
             services.AddSingleton<RunEndpoints>().AddSingleton<HomeEndpoints>().AddSingleton<HistoryEndpoints>();
-            services.AddSingleton<VisibleRuns>();
+            services.AddSingleton<VisibleRuns>().AddSingleton<FormPreparer>().AddSingleton<StartChoices>().AddSingleton<FormFaults>();
             services.AddHostedService(static provider => provider.GetRequiredService<RunCatalog>());
             services.AddSingleton<RecentChanges>().AddHostedService(static provider => provider.GetRequiredService<RecentChanges>());
         }
@@ -53,7 +53,9 @@ public static class OrcaDashboardExtensions
         var routes = new GuardedRoutes(group, guard);
         services.GetRequiredService<HomeEndpoints>().Map(routes);
         services.GetRequiredService<HistoryEndpoints>().Map(routes);
-        services.GetRequiredService<RunEndpoints>().Map(routes);
+        var runs = services.GetRequiredService<RunEndpoints>();
+        runs.Map(routes);
+        services.GetRequiredService<DashboardRole>().WaitForPages = runs.Feed.WaitForPollersAsync;
 
         // The application adds its authorization after this call.
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() =>

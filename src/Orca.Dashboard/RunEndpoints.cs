@@ -24,7 +24,8 @@ internal sealed class RunEndpoints(
 {
     private const int MaxReason = 200;
 
-    public RunFeed Feed { get; } = new(clock, lifetime.ApplicationStopping);
+    // A host with a runner stops its runs before its web server, so its pages get their reports.
+    public RunFeed Feed { get; } = new(clock, runner is null ? lifetime.ApplicationStopping : board.Closed);
 
     public void Map(GuardedRoutes routes)
     {
@@ -39,7 +40,8 @@ internal sealed class RunEndpoints(
         routes.Post<LoadCommand>("api/runs/{run}/load", ChangeLoadAsync);
         if (runner is not null)
         {
-            routes.Post<DeleteCommand>("api/runs/{run}/delete", (visit, _) =>
+            routes.Post<EmptyCommand>("api/runs/{run}/renew", (visit, _) => WithRunAsync(visit, run => RenewAsync(visit, run)));
+            routes.Post<EmptyCommand>("api/runs/{run}/delete", (visit, _) =>
                 WithRunAsync(visit, run => DeleteAsync(visit, run), OrcaAction.Delete));
         }
     }
@@ -56,6 +58,16 @@ internal sealed class RunEndpoints(
         { Report: { } report } => TypedResults.Stream(body => RunReportJson.WriteAsync(report, body, visit.Aborted), "application/json"),
         _ => visit.Reject(StatusCodes.Status404NotFound, "This host has no report of the run."),
     };
+
+    private static async Task<IResult> RenewAsync(Visit visit, OrcaRun run)
+    {
+        if (run.Summary.StartedBy != RunGate.NameOf(visit.Context.User))
+        {
+            return visit.Reject(StatusCodes.Status403Forbidden, "Only the user who started a run can renew its lease.");
+        }
+
+        return await run.RenewAsync(visit.Aborted) is { } outage ? visit.Defer(outage.ToString()) : Visit.Json(new { Run = run.Id });
+    }
 
     private Task<IResult> WithRunAsync(Visit visit, Func<OrcaRun, IResult> answer) =>
         WithRunAsync(visit, run => Task.FromResult(answer(run)));
@@ -116,7 +128,8 @@ internal sealed class RunEndpoints(
     {
         // The page of a stored report opens without reading all its intervals.
         var id = visit.Route("run");
-        if (visible is not null && board.Find(id) is null && await visible.FindReportOfRunAsync(visit, id) is { } past)
+        if (visible is not null && board.Find(RunIdentity.GetId(id)) is null && await visible.FindReportOfRunAsync(visit, id) is { } past
+            && (!past.IsUnfinished || past.IsRunning(clock.GetUtcNow())))
         {
             // Each replica can have another name for the folder, so a redirect could lead nowhere.
             return await RunPage.ShowAsync(await visible.OfferDeleteAsync(visit, past), past);
@@ -149,17 +162,21 @@ internal sealed class RunEndpoints(
             return visit.Reject(StatusCodes.Status400BadRequest, $"Write why you stop the run, in at most {MaxReason} characters.", "reason");
         }
 
-        var stop = new StopRequest($"{visit.User}: {reason}", command.Interrupted) { By = RunGate.NameOf(visit.Context.User) };
+        var user = RunGate.NameOf(visit.Context.User);
+        var stop = new StopRequest(user is null ? reason : $"{user}: {reason}", command.Interrupted) { By = user };
         return await CommandAsync(visit, OrcaAction.Stop, async run =>
         {
-            if (gate is not null && await gate.RefuseAsync(visit.Context.User, OrcaAction.Stop, run, [], visit.Aborted) is { } refusal)
+            if (gate is not null && await gate.RefuseAsync(visit.Context.User, OrcaAction.Stop, run, visit.Aborted) is { } refusal)
             {
                 return visit.Reject(StatusCodes.Status403Forbidden, refusal.What);
             }
 
-            return await run.SendStopAsync(stop, visit.Aborted) is { } problem
-                ? visit.Defer(problem.ToString(), StatusCodes.Status409Conflict)
-                : Done(visit, $"stops it: {Credentials.Hide(reason)}", new { Run = run.Id });
+            return await run.SendStopAsync(stop, visit.Aborted) switch
+            {
+                null => Done(visit, $"stops it: {Credentials.Hide(reason)}", new { Run = run.Id }),
+                { IsTemporary: true } outage => visit.Defer(outage.ToString()),
+                var problem => visit.Defer(problem.ToString(), StatusCodes.Status409Conflict),
+            };
         });
     }
 
@@ -179,7 +196,7 @@ internal sealed class RunEndpoints(
 
         if (!changed.TryGet(out var change, out var problems))
         {
-            return visit.Reject(StatusCodes.Status400BadRequest, problems[0].ToString(), "load");
+            return visit.Reject(StatusCodes.Status400BadRequest, problems[0], "load");
         }
 
         var answer = new { change.Scenario, change.Load, From = change.From.TotalMilliseconds, Text = change.ToString() };
@@ -192,7 +209,7 @@ internal sealed class RunEndpoints(
         {
             return (await runner!.DeleteAsync(run, visit.Context.User, visit.Aborted)).TryGet(out _, out var problems)
                 ? Visit.Json(new { Run = run.Id })
-                : visit.Reject(StatusCodes.Status409Conflict, problems[0].ToString());
+                : visit.Reject(StatusCodes.Status409Conflict, problems[0]);
         }
         catch (UnauthorizedAccessException e)
         {
@@ -208,7 +225,7 @@ internal sealed class RunEndpoints(
 
     private sealed record StopCommand(string Reason = "", bool Interrupted = false);
 
-    private sealed record DeleteCommand;
+    private sealed record EmptyCommand;
 
     private sealed record LoadCommand(string Scenario = LoadChange.AllScenarios, string Load = "");
 }

@@ -74,7 +74,7 @@ internal sealed class ElasticsearchArchive(ElasticsearchOptions options, string 
         Dictionary<string, List<FinalFigures>> figures = [];
         foreach (var run in documents)
         {
-            var id = GetRunId(run);
+            var id = RunIdentity.Of(GetRunId(run), ReadRunTime(run, "announced"));
             if (!Has(run, "figures"))
             {
                 figures[id] = LegacyRuns.ReadFigures(run, endpoints[id]);
@@ -89,14 +89,21 @@ internal sealed class ElasticsearchArchive(ElasticsearchOptions options, string 
     }
 
     public async Task<Problem?> DeleteAsync(DeletedRun run, CancellationToken ct) =>
-        RunDeletion.DeleteFiles(Folder, run) ?? await new RunDeletion(_client, _names).RunAsync(run, ct);
+        RunDeletion.DeleteFiles(Folder, run) ?? await new RunDeletion(_client, _names) { PageSize = PageSize }.RunAsync(run, ct);
 
     public void Dispose() => _client.Dispose();
 
+    /// <summary>Reads a time in a document's <c>orca.run</c>. Returns null if the document lacks it.</summary>
+    public static DateTimeOffset? ReadRunTime(JsonElement document, string field) =>
+        document.Member("orca").Member("run").Member(field) is { ValueKind: JsonValueKind.String } text
+        && text.TryGetDateTimeOffset(out var time)
+            ? time
+            : null;
+
     private async Task<Outcome<ArchivedRuns>> ListAllAsync(CancellationToken ct)
     {
-        string[] fields = ["orca.summary", .. LegacyRuns.SummaryFields];
-        Dictionary<string, object> query = new() { ["size"] = PageSize, ["query"] = IsFinished, ["sort"] = RunId, ["_source"] = fields };
+        string[] fields = ["orca.summary", EndedAt, .. LegacyRuns.SummaryFields], order = [RunId, "@timestamp"];
+        Dictionary<string, object> query = new() { ["size"] = PageSize, ["query"] = IsFinished, ["sort"] = order, ["_source"] = fields };
         List<RunSummary?> read = [];
         List<JsonElement> hits;
         do
@@ -191,12 +198,17 @@ internal sealed class ElasticsearchArchive(ElasticsearchOptions options, string 
 
     private static RunSummary? ReadSummary(JsonElement run)
     {
-        if (!Has(run, "summary"))
+        RunSummary? summary;
+        if (Has(run, "summary"))
         {
-            return LegacyRuns.ReadSummary(run);
+            TryRead(run, "summary", out summary);
+        }
+        else
+        {
+            summary = LegacyRuns.ReadSummary(run);
         }
 
-        return TryRead<RunSummary>(run, "summary", out var summary) ? summary : null;
+        return summary is null ? null : summary with { EndTime = ReadRunTime(run, "ended_at") };
     }
 
     private static bool TryRead<T>(JsonElement run, string field, [NotNullWhen(true)] out T? value)

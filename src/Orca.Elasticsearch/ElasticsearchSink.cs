@@ -34,7 +34,7 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
         lock (_lock)
         {
             var stored = options.GetStoredName(started.Swarm);
-            Open(new(started with { Swarm = stored }), started.RunId, stored, started.TakenOver);
+            Open(new(started with { Swarm = stored }), stored, started.TakenOver);
             Add(_documents!.Create(started));
             _early.ForEach(Add);
         }
@@ -149,17 +149,17 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
         }
     }
 
-    private void Open(RunDocuments documents, string runId, string swarm, bool takenOver)
+    private void Open(RunDocuments documents, string swarm, bool takenOver)
     {
         _documents = documents;
         _client = new(options.Url, options, clock);
         _setup = new(_client, swarm);
-        _file = new(Path.Combine(folder, runId + DocumentFile.Extension), swarm);
+        _file = new(Path.Combine(folder, documents.Identity + DocumentFile.Extension), swarm);
         if (_file.Failure is not null && File.Exists(_file.Path))
         {
             // The run's former leader still has the file, or this host is sending it.
             _file.Dispose();
-            _file = new(Path.Combine(folder, $"{runId}-{Guid.NewGuid():n}{DocumentFile.Extension}"), swarm);
+            _file = new(Path.Combine(folder, $"{documents.Identity}-{Guid.NewGuid():n}{DocumentFile.Extension}"), swarm);
         }
 
         _sender = new(_client, _setup, _file, takenOver ? clock.GetTimestamp() : null, clock, logger);
@@ -197,7 +197,7 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
         if (_documents is null)
         {
             var stored = options.GetStoredName(report.Swarm);
-            Open(new(report with { Swarm = stored }), report.RunId, stored, takenOver: false);
+            Open(new(report with { Swarm = stored }), stored, takenOver: false);
         }
 
         // The others have arrived already, or will before the end, with their details.

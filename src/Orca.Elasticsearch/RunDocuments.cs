@@ -36,21 +36,20 @@ internal sealed class RunDocuments
     private readonly StoreNames _names;
     private readonly string _runId;
     private readonly string _runName;
+    private readonly DateTimeOffset? _announced;
     private readonly DateTimeOffset _start;
     private readonly Dictionary<string, string?> _hosts;
     private readonly object? _service;
     private readonly SortedDictionary<string, string> _labels = new(StringComparer.Ordinal);
 
     public RunDocuments(RunStarted started)
-        : this(started.Swarm, started.RunId, started.Plan.Name, started.StartTime, started.Packages, started.Plan.Tags, started.Drones.Select(drone => (drone.Id, (string?)drone.Host)))
-    {
-    }
+        : this(started.Swarm, started.RunId, started.Plan.Name, started.StartTime, started.Packages, started.Plan.Tags, started.Drones.Select(drone => (drone.Id, (string?)drone.Host))) =>
+        _announced = started.Announced;
 
     /// <summary>For a run that ended before its load began.</summary>
     public RunDocuments(RunReport report)
-        : this(report.Swarm, report.RunId, report.Name, report.StartTime ?? report.EndTime, report.Packages, report.Tags, report.Drones.Select(drone => (drone.Id, drone.Host)))
-    {
-    }
+        : this(report.Swarm, report.RunId, report.Name, report.StartTime ?? report.EndTime, report.Packages, report.Tags, report.Drones.Select(drone => (drone.Id, drone.Host))) =>
+        _announced = report.Announced;
 
     private RunDocuments(
         string swarm, string runId, string runName, DateTimeOffset start, IEnumerable<ReportedPackage> packages, IEnumerable<KeyValuePair<string, string>> tags, IEnumerable<(string Id, string? Host)> drones)
@@ -67,6 +66,9 @@ internal sealed class RunDocuments
                 : value;
         }
     }
+
+    /// <summary>Gets what the IDs of the documents begin with.</summary>
+    public string Identity => RunIdentity.Of(_runId, _announced);
 
     public IEnumerable<byte[]> Create(RunInterval interval)
     {
@@ -390,7 +392,7 @@ internal sealed class RunDocuments
     }
 
     private byte[] CreateRun(int version, object run, object orca) =>
-        Write(new { index = new { _index = _names.Runs, _id = _runId, version, version_type = "external" } }, _start, run, orca, null);
+        Write(new { index = new { _index = _names.Runs, _id = Identity, version, version_type = "external" } }, _start, run, orca, null);
 
     /// <summary>Writes the two lines that a bulk request has for a document.</summary>
     private byte[] Write(object action, DateTimeOffset time, object run, object orca, object? root)
@@ -399,13 +401,14 @@ internal sealed class RunDocuments
         Merge(document, new { Service = _service, Labels = _labels.Count > 0 ? _labels : null });
         Merge(document, root);
         var fields = new JsonObject { ["schema"] = 1, ["run"] = JsonSerializer.SerializeToNode(run, Json) };
+        Merge(fields["run"]!.AsObject(), new { Announced = _announced });
         Merge(fields, orca);
         document["orca"] = fields;
         return Encoding.UTF8.GetBytes($"{JsonSerializer.Serialize(action)}\n{document.ToJsonString(Json)}\n");
     }
 
     private string CreateId(params ReadOnlySpan<string?> parts) =>
-        $"{_runId}-{Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\u001f', parts))).AsSpan(0, 16))}";
+        $"{Identity}-{Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\u001f', parts))).AsSpan(0, 16))}";
 
     private object? Host(string? drone) => drone is not null && _hosts.GetValueOrDefault(drone) is { Length: > 0 } host ? new { Name = host } : null;
 

@@ -62,7 +62,7 @@ public interface IOrcaRunner
     /// <param name="user">Who stops it.</param>
     /// <param name="reason">Why. Shown in the report.</param>
     /// <param name="cancellationToken">Cancels waiting. The run can still stop.</param>
-    /// <returns>The run, or why it can't be stopped.</returns>
+    /// <returns>The run, or why it can't be stopped. If Redis is unavailable, the problem is temporary.</returns>
     /// <exception cref="UnauthorizedAccessException">A rule of <c>Authorize</c> refuses the user.</exception>
     Task<Outcome<OrcaRun>> StopAsync(string id, ClaimsPrincipal user, string reason, CancellationToken cancellationToken = default) =>
         throw NotImplemented();

@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Microsoft.Extensions.DependencyInjection;
 using Orca.Plans;
-using Orca.Plans.Schedule;
 
 namespace Orca.Hosting;
 
@@ -33,12 +32,18 @@ public sealed record OrcaAccessRequest(ClaimsPrincipal User, OrcaAction Action, 
     ];
 
     /// <summary>Gets the highest planned rate of each scenario, added up, in iterations per second.</summary>
-    /// <remarks>Users send as fast as they can, so a quota also needs <see cref="HighestUsers"/>.</remarks>
-    public decimal HighestRate => Plan.Scenarios.Sum(
-        scenario => scenario.Load.OfType<RateStage>().Select(stage => Math.Max(stage.From, stage.To)).DefaultIfEmpty().Max());
+    /// <remarks>Users count as their number divided by their pace. Without a pace, the rate is <see cref="decimal.MaxValue"/>.</remarks>
+    public decimal HighestRate => PeakLoad.Of(Plan).Rate;
 
     /// <summary>Gets the highest planned number of users of each scenario, added up. The users of a rate don't count.</summary>
-    public int HighestUsers => Plan.Scenarios.Sum(scenario => ScenarioSchedule.Create(scenario, 0).PeakUsers);
+    public int HighestUsers => PeakLoad.Of(Plan).Users;
+
+    /// <summary>Gets the <see cref="HighestRate"/> of this run plus that of the team's others that wait or run on any replica.</summary>
+    /// <remarks>Set <see cref="Team"/> first. The other runs count when a run starts, or its load changes.</remarks>
+    public decimal TeamRate => OfTeam.Rate;
+
+    /// <summary>Gets the <see cref="HighestUsers"/> of the same runs as <see cref="TeamRate"/>, added up.</summary>
+    public int TeamUsers => OfTeam.Users;
 
     /// <summary>Gets the reason that a rule has given to <see cref="Refuse"/>, or <see langword="null"/>.</summary>
     public string? Reason { get; private set; }
@@ -51,6 +56,11 @@ public sealed record OrcaAccessRequest(ClaimsPrincipal User, OrcaAction Action, 
 
     /// <summary>Gets the hosts that a new run may reach besides its target. A rule adds patterns, such as <c>*.cdn.example</c>.</summary>
     public IList<string> OtherTargets { get; } = [];
+
+    /// <summary>Gets the other runs that wait or run, of all teams.</summary>
+    internal IReadOnlyList<TeamLoad> OtherRuns { get; init; } = [];
+
+    private PeakLoad OfTeam => PeakLoad.Sum(OtherRuns.Where(run => run.Team == Team).Select(run => run.Load).Append(PeakLoad.Of(Plan)));
 
     /// <summary>Gives the user a reason for a refusal.</summary>
     /// <param name="reason">A whole sentence, such as <c>Shop may send 10/s.</c></param>

@@ -77,7 +77,7 @@ public sealed partial class OrcaOptions
 
     /// <summary>
     /// Gets or sets whether users of a runner or a dashboard can delete finished runs. The rules of <c>Authorize</c> then get that action.
-    /// Default: no.
+    /// Default: no, except in <c>orca dashboard</c> on loopback without a token, Redis, or Elasticsearch.
     /// </summary>
     public bool AllowDelete { get; set; }
 

@@ -52,10 +52,15 @@ public sealed class OrcaRun
     public RunPlan? Plan { get => _plan; init => _plan = value; }
 
     /// <summary>Gets the run as a list shows it now, with who started it.</summary>
-    public OrcaRunSummary Summary => Tracker.News.Result switch
+    public OrcaRunSummary Summary => Tracker.News switch
     {
-        { Report: { } report } => OrcaRunSummary.Of(RunSummary.Of(report)) with { Id = Id },
-        _ => Listed with { State = State, PlaceInLine = PlaceInLine },
+        { Result.Report: { } report } => OrcaRunSummary.Of(RunSummary.Of(report)) with { Id = Id },
+        var news => Listed with
+        {
+            State = State,
+            PlaceInLine = PlaceInLine,
+            Announced = news.Progress?.Document.Announced ?? Listed.Announced,
+        },
     };
 
     /// <summary>The summary without a report.</summary>
@@ -108,6 +113,10 @@ public sealed class OrcaRun
 
     /// <summary>Stops the load. The run ends as <see cref="Verdict.Aborted"/>, with a report of the load until that time. Only the first reason counts.</summary>
     /// <param name="reason">Who stops the run, and why. Shown in the report.</param>
+    /// <remarks>
+    /// While Redis is unavailable, Orca repeats the stop for as long as this host runs.
+    /// To learn whether Redis has it, call <see cref="IOrcaRunner.StopAsync"/>.
+    /// </remarks>
     public void Stop(string reason)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(reason);
@@ -173,6 +182,10 @@ public sealed class OrcaRun
 
         return problem;
     }
+
+    /// <inheritdoc cref="SwarmOverview.RenewAsync"/>
+    internal async Task<Problem?> RenewAsync(CancellationToken ct) =>
+        Source is { } source ? await new SwarmOverview(source.Store, source.Names).RenewAsync(Id, ct).ConfigureAwait(false) : null;
 
     /// <summary>Ends the run without waiting for its iterations or its report.</summary>
     internal void Abandon()

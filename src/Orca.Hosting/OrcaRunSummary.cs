@@ -43,6 +43,14 @@ public sealed record OrcaRunSummary(string Id, string Name, OrcaRunState State)
 
     internal string? Target { get; init; }
 
+    /// <inheritdoc cref="RunReport.Announced"/>
+    internal DateTimeOffset? Announced { get; init; }
+
+    /// <inheritdoc cref="RunIdentity.Of"/>
+    internal string Identity => RunIdentity.Of(Id, Announced);
+
+    internal DateTimeOffset? EndTime { get; init; }
+
     internal bool IsOfSeries => Tags.ContainsKey(FeedPositions.Name);
 
     /// <summary>Gets what the summary knows of the plan.</summary>
@@ -75,6 +83,8 @@ public sealed record OrcaRunSummary(string Id, string Name, OrcaRunState State)
     internal static OrcaRunSummary Of(RunSummary stored) => new(stored.Id, stored.Name, OrcaRunState.Ended)
     {
         Time = stored.Time,
+        Announced = stored.Announced,
+        EndTime = stored.EndTime,
         StartedBy = stored.StartedBy,
         Team = stored.Team,
         Package = stored.Package,
@@ -90,6 +100,7 @@ public sealed record OrcaRunSummary(string Id, string Name, OrcaRunState State)
         new(entry.Run, entry.Name, entry.IsOver ? OrcaRunState.Ended : StateOf(entry.Phase))
         {
             Time = entry.Announced,
+            Announced = entry.Announced,
             StartedBy = entry.StartedBy,
             Team = entry.Team,
             Package = entry.Package,

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Orca;
 
 /// <summary>Describes a failure: what was tried, with what, where, and what to do next.</summary>
@@ -13,14 +15,15 @@ public sealed record Problem(string What)
     /// <summary>Gets what to do next, in one sentence. Default: none.</summary>
     public string? Advice { get; init; }
 
+    /// <summary>Gets whether the same attempt may succeed later, as when Redis or a feed is unavailable. Default: no.</summary>
+    [JsonIgnore]
+    public bool IsTemporary { get; init; }
+
     /// <summary>Gets the file that contains the place. Default: none.</summary>
     internal string? File { get; init; }
 
     /// <summary>Gets the line in that file, from 1, or 0 if it is unknown.</summary>
     internal int Line { get; init; }
-
-    /// <summary>Gets whether the same attempt may succeed later, as with a feed that is still indexing a package.</summary>
-    internal bool IsTemporary { get; init; }
 
     /// <summary>Gets whether results couldn't be written because a disk is full.</summary>
     internal bool IsFullDisk { get; init; }
@@ -85,4 +88,7 @@ internal enum ProblemCode
 
     /// <summary>The key of a request has started a run for another request.</summary>
     KeyInUse,
+
+    /// <summary>Redis is out of memory. It still reads and removes.</summary>
+    FullStore,
 }

@@ -56,6 +56,7 @@ public sealed class GateTests : HostedDashboard
             ["/load/api/runs"] = $$"""{ "package": "{{Package}}" }""",
             ["/load/api/runs/{run}/stop"] = """{ "reason": "mine now" }""",
             ["/load/api/runs/{run}/load"] = """{ "load": "50/s" }""",
+            ["/load/api/runs/{run}/renew"] = "{}",
             ["/load/api/runs/{run}/delete"] = "{}",
         };
         var routes = App.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>()

@@ -284,6 +284,6 @@ public sealed class HistoryTests : HostedDashboard
     }
 
     private async Task<List<string>> FindLinksAsync(string query) =>
-        [.. Regex.Matches(await Client.GetStringAsync($"./{query}", Ct), "(?<=<a href=\")/load/reports/[^\"]+")
+        [.. Regex.Matches(await Client.GetStringAsync($"./{query}", Ct), "(?<=<a href=\")/load/(reports|runs)/[^\"]+")
             .Select(link => link.Value)];
 }

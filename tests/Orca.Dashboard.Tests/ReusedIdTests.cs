@@ -10,7 +10,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Dashboard;
 
-/// <summary>Deleting a run that shares its ID or its result with others.</summary>
+/// <summary>Deleting a run that shares its ID or its result with others. ReusedIdOnRealServerTests adds a real store.</summary>
 public sealed class ReusedIdTests : HostedDashboard
 {
     [Fact]
@@ -23,6 +23,21 @@ public sealed class ReusedIdTests : HostedDashboard
 
         Assert.Equal([false, false, true], pages.Select(page => page.Contains("Delete…", StringComparison.Ordinal)));
         Assert.Equal([true, true, false], folders.Select(Directory.Exists));
+    }
+
+    [Fact]
+    public async Task Delete_EarlierOfTwoAnnouncedRunsFromItsPage_RemovesOnlyThat()
+    {
+        var report = Make(hoursAgo: 1) with { Announced = DateTimeOffset.FromUnixTimeMilliseconds(1_000) };
+        var later = report with { Announced = report.Announced.Value.AddSeconds(1), StartTime = report.StartTime!.Value.AddSeconds(1) };
+        string[] folders = [await StoreAsync(report), await StoreAsync(later)];
+        Assert.Contains("href=\"/load/runs/nightly_1000\"", await Client.GetStringAsync("./", Ct));
+        Assert.Contains("value=\"nightly_1000\">Delete…", await Client.GetStringAsync("runs/nightly_1000", Ct));
+
+        await PostAsync("api/runs/nightly_1000/delete", new { });
+        await PostAsync("api/runs/nightly_1000/delete", new { }, HttpStatusCode.NotFound);
+
+        Assert.Equal([false, true], folders.Select(Directory.Exists));
     }
 
     [Fact]

@@ -77,6 +77,7 @@ public sealed partial class TeamTests : HostedDashboard
             ["/api/runs/{run}/events"] = (OfRuns("api/runs/{0}/events?single=true"), null),
             ["/api/check"] = (["api/check"], new { }),
             ["/api/runs/{run}/load"] = ([$"api/runs/{running.Id}/load"], new { Load = "3/s" }),
+            ["/api/runs/{run}/renew"] = ([$"api/runs/{running.Id}/renew"], new { }),
             ["/api/runs/{run}/stop"] = ([$"api/runs/{running.Id}/stop"], new { Reason = "done" }),
             ["/api/runs/{run}/delete"] = ([$"api/runs/{finished.Id}/delete"], new { }),
         };
@@ -134,7 +135,37 @@ public sealed partial class TeamTests : HostedDashboard
 
         Assert.DoesNotContain($"{Marker}-bulbs", check.ToJsonString());
         Assert.Equal(("[]", "[]"), (check["notes"]!.ToJsonString(), check["choices"]!["environment"]!.ToJsonString()));
-        Assert.True(Assert.Single(_asked).IsProbe);
+        Assert.Equal([true], _asked.Select(request => request.IsProbe).Distinct());
+    }
+
+    [Fact]
+    public async Task Check_EmptyFormBeforeTheFirstRun_OffersOnlyTheTeamsPackage()
+    {
+        var check = await PostAsync("api/check", new { });
+
+        Assert.Equal("""["Acme.Tulip"]""", check["choices"]!["package"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Start_BesideAnotherRunWithoutRedis_CountsOnlyThoseOfItsTeam()
+    {
+        await Runner.StartAsync(Endless, Ct);
+        await Runner.StartAsync(new("Acme.Search") { User = Stranger, Load = [Load.Rate(1).For(hours: 1)] }, Ct);
+
+        await Assert.ThrowsAsync<OrcaStartException>(() => Runner.StartAsync(Request with { Load = [Load.Rate(3).For(hours: 1)] }, Ct));
+
+        Assert.Equal((6, 10), (_asked[^1].HighestRate, _asked[^1].TeamRate));
+    }
+
+    [Fact]
+    public async Task Start_WithALeaseThatIsNotRenewed_IsStopped()
+    {
+        await PostAsync("api/runs", new { Package = "Acme.Tulip", Lease = "soon" }, HttpStatusCode.BadRequest);
+        var started = await PostAsync("api/runs", new { Package = "Acme.Tulip", For = "1h", Lease = "2s" }, HttpStatusCode.Created);
+
+        var report = (await Runner.Find($"{started["run"]}")!.Completion).Report!;
+
+        Assert.EndsWith("its caller hasn't been heard from for 2 s.", report.Sentence.Text);
     }
 
     [Fact]
@@ -256,6 +287,7 @@ public sealed partial class TeamTests : HostedDashboard
 
         Assert.Equal(["commit=abc1234"], request.Fields.Values.SelectMany(values => values));
         Assert.Equal(["parameters", "set"], request.Incomplete.Order());
+        Assert.Equal(["token", "item"], request.MissingParameters);
     }
 
     [Fact]

@@ -65,12 +65,12 @@ public sealed class ServerRunTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_TokenExpires_SaysThatTheLoadContinues()
+    public async Task Run_TokenExpires_SaysThatTheServerStopsTheRun()
     {
         var orca = await RunAsync("Acme.Shop", (201, """{ "run": "one" }"""), (401, ""));
 
         Assert.Equal(ExitCode.Aborted, orca.ExitCode);
-        Assert.Contains("The run wasn't stopped", orca.Error, StringComparison.Ordinal);
+        Assert.Contains("The server stops the run in about a minute", orca.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace Orca.Dashboard.Access;
 
 /// <summary>The only way from an endpoint to stored runs and drones. It leaves out what the host's filters hide from the sender.</summary>
 internal sealed class VisibleRuns(
-    RunGate gate, RunBoard board, SwarmWatch swarm, ReportHistory history, RunCatalog catalog, RunRemover remover)
+    RunGate gate, RunBoard board, SwarmWatch swarm, ReportHistory history, RunCatalog catalog, RunRemover remover, TimeProvider clock)
 {
     public bool HidesAny => gate.HidesRuns;
 
@@ -35,8 +35,9 @@ internal sealed class VisibleRuns(
     public async Task<PastRun?> FindReportAsync(Visit visit, string folder) =>
         await history.FindAsync(folder, visit.Aborted) is { } run && Shows(visit, run) ? run : null;
 
-    public async Task<PastRun?> FindReportOfRunAsync(Visit visit, string id) =>
-        await history.FindFinishedAsync(id, near: null, visit.Aborted) is { } run && Shows(visit, run) ? run : null;
+    /// <inheritdoc cref="ReportHistory.FindRunAsync"/>
+    public async Task<PastRun?> FindReportOfRunAsync(Visit visit, string reference) =>
+        await history.FindRunAsync(reference, visit.Aborted) is { } run && Shows(visit, run) ? run : null;
 
     /// <summary>
     /// Lists the finished runs of the folder and the store. If it doesn't wait, those of the store are the last known ones.
@@ -55,9 +56,9 @@ internal sealed class VisibleRuns(
             && await gate.OffersAsync(OrcaAction.Delete, visit.Context.User, run, plan, visit.Aborted),
     };
 
-    /// <summary>The same for a report. The command has only the run's ID, which finds the latest report.</summary>
+    /// <summary>The same for a report. The command has only the run's identity, which must lead to this report.</summary>
     public async Task<Visit> OfferDeleteAsync(Visit visit, PastRun run) =>
-        remover.IsOn && run.Summary is { } summary && await FindReportOfRunAsync(visit, summary.Id) == run
+        remover.IsOn && run is { Summary: { } summary, IsFoundByIdentity: true } && !run.IsRunning(clock.GetUtcNow())
             ? await OfferDeleteAsync(visit, OrcaRunSummary.Of(summary), RunFinder.ReadPlan(run.Head!))
             : visit;
 

@@ -60,6 +60,10 @@ internal sealed record Visit(HttpContext Context, Right Right, string Root, bool
         return Reject(status, text);
     }
 
+    /// <summary>Rejects a command with a status, or with 503 if its problem is temporary.</summary>
+    public IResult Reject(int status, Problem problem, string? field = null) =>
+        problem.IsTemporary ? Defer(problem.ToString()) : Reject(status, problem.ToString(), field);
+
     /// <summary>Answers a browser with a page, and others with JSON.</summary>
     public IResult Reject(int status, string text, string? field = null) => Context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal)
         ? new PageFrame(this, text).Show(page => page.Add($"<h1 class=\"headline\">{text}</h1>"), status)

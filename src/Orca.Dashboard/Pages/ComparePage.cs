@@ -52,7 +52,7 @@ internal static class ComparePage
     private static void WriteSide(Visit visit, string name, List<RunReport> runs, Markup page)
     {
         page.Add($"<div class=\"card\"><h3>{name}</h3>");
-        runs.ForEach(run => page.Add($"<p><a href=\"{visit.Root}runs/{Uri.EscapeDataString(run.RunId)}\">{run.RunId}</a> {run.Sentence.Text}</p>"));
+        runs.ForEach(run => page.Add($"<p><a href=\"{visit.Root}runs/{Uri.EscapeDataString(run.Identity)}\">{run.RunId}</a> {run.Sentence.Text}</p>"));
         page.Add($"<p>{PageFrame.Part(part => StartDialog.WriteAgain(visit, runs[^1], "Run more of this…", part))}</p></div>");
     }
 }

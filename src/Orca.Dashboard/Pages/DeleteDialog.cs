@@ -13,11 +13,11 @@ internal static class DeleteDialog
         </form></dialog>
         """;
 
-    public static void WriteButton(Visit visit, string runId, Markup page)
+    public static void WriteButton(Visit visit, string identity, Markup page)
     {
         if (visit.MayDelete)
         {
-            page.Add($"""<button id="ask-delete" class="danger" type="button" data-opens="delete" value="{runId}">Delete…</button>""");
+            page.Add($"""<button id="ask-delete" class="danger" type="button" data-opens="delete" value="{identity}">Delete…</button>""");
         }
     }
 }

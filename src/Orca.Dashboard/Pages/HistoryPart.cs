@@ -44,7 +44,18 @@ internal sealed class HistoryPart(
         }
 
         WriteRuns(_plan.Length == 0 ? found : found.FindAll(row => (row as PastRun)?.Plan == _plan), page);
+        WriteGone(page);
         page.Add($"</div></section><div id=\"tray\" data-kept hidden><span role=\"status\"></span><a class=\"button primary\">Compare them</a></div>");
+    }
+
+    // The page keeps a tick while a filter hides its row, so it can't tell by itself that the run was deleted.
+    private void WriteGone(Markup page)
+    {
+        var runs = all.OfType<PastRun>().Concat(all.OfType<PastSeries>().SelectMany(series => series.Runs));
+        foreach (var gone in visit.Context.Request.Query["ticked"].Except(runs.Select(run => run.Reference)))
+        {
+            page.Add($"<data class=\"gone\" value=\"{gone}\" hidden></data>");
+        }
     }
 
     private static IEnumerable<string> GetTags(IReadOnlyDictionary<string, string>? tags, bool isWhole = false) =>
@@ -61,11 +72,12 @@ internal sealed class HistoryPart(
     }
 
     private static bool Matches(FinishedRun run, string word) => Matches(
-        word, run.Summary.Tags, run.Summary.Name, run.Summary.Id, run.Summary.StartedBy, run.Verdict, run.Summary.Sentence);
+        word, run.Summary.Tags, run.Summary.Name, run.Summary.Id, run.Summary.StartedBy, run.Verdict, run.Summary.Sentence,
+        run.Summary.Setup?.Endpoint);
 
     private bool Matches(HistoryEntry run, string word) =>
         Matches(word, run.Head?.Tags, run.Name, run.Head?.RunId, run.Head?.StartedBy, GetWord(run), run.Sentence,
-            (run as PastSeries)?.Kind);
+            run.Head?.Setup?.Endpoint, (run as PastSeries)?.Kind);
 
     private string GetWord(HistoryEntry row) => row.IsRunning(now) ? "running" : row.Word;
 
@@ -94,7 +106,7 @@ internal sealed class HistoryPart(
     }
 
     private static Cell CreateTick(PastRun run) => Draw(cell => cell.Add($"""
-        <input type="checkbox" value="{run.Folder}" aria-label="Compare {run.Folder}"{Trusted.If(run.IsDamaged, " disabled")}>
+        <input type="checkbox" value="{run.Reference}" aria-label="Compare {run.Folder}"{Trusted.If(run.IsDamaged, " disabled")}>
         """));
 
     private static Cell CreateP99(PastRun run) => run.Summary?.GetP99() is (var time, { } kind)
@@ -115,7 +127,7 @@ internal sealed class HistoryPart(
     {
         TableColumn<HistoryEntry>[] columns =
         [
-            new("test", row => Draw(cell => cell.Add($"<a href=\"{row.GetLink(visit.Root)}\">{BreakAtDots(row.Name ?? row.Folder)}</a>"))),
+            new("test", row => Draw(cell => WriteName(row, cell))),
             new("what happened", row => Draw(cell => WriteSentence(row, cell))),
             new("started by", row => row.Head?.StartedBy is { } user ? new Cell(user) : null, Priority.Low),
             new("tags", row => string.Join(' ', GetTags(row.Head?.Tags)) is { Length: > 0 } tags ? new Cell(tags) : null, Priority.Low),
@@ -126,6 +138,16 @@ internal sealed class HistoryPart(
         var ofFolder = finished.Runs.Exists(run => run.Report is null) ? "Runs on this machine" : "Runs";
         var title = _series is null ? ofFolder : $"The runs of this {_series.Kind}";
         return Table.Of(title, rows, columns, row => new() { Key = row.Folder }) with { KeepsOrder = true };
+    }
+
+    // All URLs of a host have its name.
+    private void WriteName(HistoryEntry row, Markup page)
+    {
+        page.Add($"<a href=\"{row.GetLink(visit.Root)}\">{BreakAtDots(row.Name ?? row.Folder)}</a>");
+        if (row.Head?.Setup?.Endpoint is { } endpoint)
+        {
+            page.Add($" <small>{endpoint}</small>");
+        }
     }
 
     private void WriteSentence(HistoryEntry row, Markup page)

@@ -75,7 +75,7 @@ internal static class RunPage
         if (view.IsOver)
         {
             StartDialog.WriteAgain(visit, view.Report, "Run again…", page);
-            DeleteDialog.WriteButton(visit, view.Report.RunId, page);
+            DeleteDialog.WriteButton(visit, view.Report.Identity, page);
         }
         else if (view.Progress is { Document.Ended: null })
         {

@@ -37,7 +37,7 @@ internal static class StartDialog
     public static void Write(Visit visit, Markup page)
     {
         page.Add($"<dialog id=\"start\" aria-labelledby=\"start-title\"><form autocomplete=\"off\" spellcheck=\"false\"><h2 id=\"start-title\">Start a run</h2>");
-        page.Add($"<p id=\"start-lacks\" role=\"status\" hidden></p>");
+        page.Add($"<div id=\"start-body\"><p id=\"start-lacks\" role=\"status\" hidden></p>");
         var files = ListFiles(visit);
         page.Add($"""
             <label for="start-file">File</label><select id="start-file" name="file" aria-describedby="start-file-note">
@@ -45,10 +45,9 @@ internal static class StartDialog
             {PageFrame.Part(options => files.ForEach(file => options.Add($"<option value=\"{file.Name}\">{file.Name}</option>")))}
             </select><output id="start-file-note"></output>
             """);
-        var takesUrls = visit.Context.RequestServices.GetService<UrlReader>() is not null;
         foreach (var (name, plain, hint) in Fields)
         {
-            var label = name == "package" && takesUrls ? "Package or URL" : plain;
+            var label = name == "package" && TakesUrls(visit) ? "Package or URL" : plain;
             page.Add($"""
                 <label for="start-{name}">{label}</label><input id="start-{name}" name="{name}" placeholder="{hint}" list="start-{name}-choices" aria-describedby="start-{name}-note">
                 <datalist id="start-{name}-choices"></datalist><output id="start-{name}-note"></output>
@@ -71,7 +70,7 @@ internal static class StartDialog
         }
 
         page.AppendMarkup("""
-            </div></details><div id="preview"></div>
+            </div></details><div id="preview"></div></div>
             <div class="actions"><output id="start-form-note"></output><button type="button" data-closes>Cancel</button><button class="primary">Start</button></div></form></dialog>
             """);
     }
@@ -84,7 +83,7 @@ internal static class StartDialog
     {
         if (visit.MayStart && ListFields(visit, report) is { } fields)
         {
-            WriteButton(fields, SayLacks(report.Request), label, page);
+            WriteButton(fields, report.Request, label, page);
         }
     }
 
@@ -97,7 +96,7 @@ internal static class StartDialog
         {
             // The tags name the earlier run's commit.
             (fields["version"], fields["tags"]) = (null, null);
-            WriteButton(fields, SayLacks(report?.Request), "Start…", page);
+            WriteButton(fields, report?.Request, "Start…", page);
         }
     }
 
@@ -105,29 +104,49 @@ internal static class StartDialog
     {
         var file = ListFiles(visit).Find(offered => offered.HasMade(report));
         var package = file is null ? FindPackage(report) : null;
-        if (file is null && package is null)
+        var url = file is null && TakesUrls(visit) ? FindUrl(report) : null;
+        if (file is null && package is null && url is null)
         {
             return null;
         }
 
         var fields = report.Request?.Fields.ToDictionary(field => field.Key, field => (string?)string.Join('\n', field.Value))
-            ?? new() { ["target"] = $"{report.Target}", ["quorum"] = report.Drones.IsEmpty ? "" : $"{report.Places}" };
-        (fields["file"], fields["package"], fields["version"]) = (file?.Name, package?.Id, package?.Version);
+            ?? new() { ["target"] = url is null ? $"{report.Target}" : "", ["quorum"] = report.Drones.IsEmpty ? "" : $"{report.Places}" };
+        (fields["file"], fields["package"], fields["version"]) = (file?.Name, package?.Id ?? url, package?.Version);
         return fields;
     }
 
-    private static void WriteButton(Dictionary<string, string?> fields, string lacks, string label, Markup page)
+    // A report has the whole URL only if the dashboard started the run, and the URL has no credentials. The form sends only a GET.
+    private static string? FindUrl(RunReport report) => report switch
+    {
+        _ when report.Request?.Fields.TryGetValue("package", out var given) == true => given.FirstOrDefault(),
+        { Target: { } target, Setup.Endpoint: ['G', 'E', 'T', ' ', '/', .. var path] } => $"{target.AbsoluteUri.TrimEnd('/')}/{path}",
+        _ => null,
+    };
+
+    private static void WriteButton(Dictionary<string, string?> fields, StartRequest? request, string label, Markup page)
     {
         var json = JsonSerializer.Serialize(fields.Where(field => field.Value is not null).ToDictionary(), Visit.JsonOptions);
-        page.Add($"<button type=\"button\" data-opens=\"start\" value=\"{json}\" data-lacks=\"{lacks}\">{label}</button>");
+        var asks = JsonSerializer.Serialize(request?.MissingParameters ?? [], Visit.JsonOptions);
+        page.Add($"""
+            <button type="button" data-opens="start" value="{json}" data-lacks="{SayLacks(request)}" data-asks="{asks}">{label}</button>
+            """);
     }
 
-    private static string SayLacks(StartRequest? request) => request switch
+    private static string SayLacks(StartRequest? request)
     {
-        null => "The report doesn't have that run's environments, load, parameters, thresholds, and tags. Fill in what is missing.",
-        { Incomplete: [_, ..] fields } => $"The report doesn't have all of that run's {Phrases.List(fields)}. Fill in what is missing.",
-        _ => "",
-    };
+        if (request is null)
+        {
+            return "The report doesn't have that run's environments, load, parameters, thresholds, and tags. Fill in what is missing.";
+        }
+
+        var names = request.MissingParameters ?? [];
+        var fields = request.Incomplete.Where(field => field != "parameters" || names.IsEmpty)
+            .Select(field => field == "package" ? "URL" : field).ToList();
+        return Phrases.Join(
+            names.IsEmpty ? null : $"Enter {Phrases.List(names.Select(name => $"'{name}'"))} again, because reports keep no secrets.",
+            fields.Count == 0 ? null : $"The report doesn't have all of that run's {Phrases.List(fields)}. Fill in what is missing.") ?? "";
+    }
 
     public static string Preview(RunPlan plan, string command) => PageFrame.Part(page =>
     {
@@ -141,6 +160,8 @@ internal static class StartDialog
 
         page.Add($"<code>{command}</code>");
     }).Markup;
+
+    private static bool TakesUrls(Visit visit) => visit.Context.RequestServices.GetRequiredService<FormPreparer>().TakesUrls;
 
     private static List<TestFile> ListFiles(Visit visit) => visit.Context.RequestServices.GetRequiredService<TestFolder>().List();
 }

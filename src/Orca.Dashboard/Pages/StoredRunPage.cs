@@ -29,7 +29,7 @@ internal static class StoredRunPage
         var summary = run.Summary;
         page.Add($"""
             <section class="lead {run.Verdict}" id="stored"><p><span class="verdict">{run.State}</span> {summary.Name}</p>
-            <div class="actions">{PageFrame.Part(actions => DeleteDialog.WriteButton(visit, summary.Id, actions))}</div>
+            <div class="actions">{PageFrame.Part(actions => DeleteDialog.WriteButton(visit, summary.Identity, actions))}</div>
             <h1>{(summary.Sentence.Length > 0 ? summary.Sentence : $"Run {summary.Id}")}</h1>
             <p class="meta"><span>started <b>{HistoryPart.CreateTime(summary.Time.UtcDateTime).Html ?? Trusted.None}</b></span>
             """);

@@ -10,7 +10,7 @@ namespace Orca.Dashboard.Pages;
 /// <summary>Writes a row for each test: its latest verdicts, the times of its latest variant, and its last lasting change.</summary>
 internal static class TestRows
 {
-    private const int MostVerdicts = 8, ChartWidth = 120, ChartHeight = 28, ChartMargin = 3;
+    private const int FailedRank = 1, MostVerdicts = 8, ChartWidth = 120, ChartHeight = 28, ChartMargin = 3;
 
     public static IResult Show(Visit visit, List<TestNews> tests, Problem? problem) =>
         new PageFrame(visit, "Tests") { Name = "Tests" }.Show(page =>
@@ -20,9 +20,10 @@ internal static class TestRows
             Write(visit, tests, int.MaxValue, page);
         });
 
-    /// <summary>Writes the rows. Tests that have become worse come first. Single runs would push out those that have a trend.</summary>
+    /// <summary>Writes the rows. Tests that have become worse, or failed last, come first, and none of them is left out.</summary>
     public static void Write(Visit visit, List<TestNews> tests, int most, Markup page)
     {
+        most = Math.Max(most, tests.Count(test => GetRank(test) <= FailedRank));
         page.Add($"<ul class=\"card tests\" id=\"plans\" aria-label=\"Tests\">");
         foreach (var test in tests.OrderBy(GetRank).Take(most))
         {
@@ -37,11 +38,13 @@ internal static class TestRows
         page.Add($"</ul>");
     }
 
+    // Single runs would push out those that have a trend.
     private static int GetRank(TestNews test) => test switch
     {
         { LastChange.Lead.IsWorse: true } => 0,
-        { Variants: [{ Variant.Runs.Count: 1 }] } => 2,
-        _ => 1,
+        { Variants: [{ Variant.Runs: [{ Summary.Verdict: Results.Verdict.Failed }, ..] }, ..] } => FailedRank,
+        { Variants: [{ Variant.Runs.Count: 1 }] } => 3,
+        _ => 2,
     };
 
     private static void WriteRow(Visit visit, TestNews test, Markup page)

@@ -46,6 +46,9 @@ internal sealed partial record StartForm
     /// <inheritdoc cref="Hosting.OrcaRunRequest.Key"/>
     public string? Key { get; init; }
 
+    /// <summary>Gets how long the run continues after its caller last renewed it, such as <c>1m</c>. Default: to its end.</summary>
+    public string Lease { get; init; } = "";
+
     internal bool IsUrl => Package.Contains("://", StringComparison.Ordinal);
 
     /// <summary>Gets whether <see cref="Package"/> looks like a file. It can still be a package, such as <c>acme.http</c>.</summary>
@@ -75,10 +78,28 @@ internal sealed partial record StartForm
     /// <inheritdoc cref="Hosting.Leaders.Caller.Fields"/>
     public IEnumerable<(string Field, string? Value)> ListFields() =>
     [
+        ("package", IsUrl ? Package : ""),
         ("environment", Environment), ("target", Target), ("quorum", Quorum), ("load", Load), ("for", For), ("iterations", Iterations),
         .. List("parameters", Parameters), .. List("tags", Tags), .. List("thresholds", Thresholds),
         .. List("scenarios", Scenarios), .. List("locations", Locations), .. List("set", Set),
     ];
+
+    /// <summary>Returns the form without each of the filled fields that can make a plan invalid, in the order of their blame.</summary>
+    public IEnumerable<(string Field, StartForm Without)> LeaveOutEach()
+    {
+        (string Field, int Length, StartForm Without)[] all =
+        [
+            ("thresholds", Thresholds.Count, this with { Thresholds = [] }),
+            ("scenarios", Scenarios.Count, this with { Scenarios = [] }),
+            ("locations", Locations.Count, this with { Locations = [] }),
+            ("tags", Tags.Count, this with { Tags = [] }),
+            ("set", Set.Count, this with { Set = [] }),
+            ("iterations", Iterations.Length, this with { Iterations = "" }),
+            ("for", For.Length, this with { For = "" }),
+            ("load", Load.Length, this with { Load = "" }),
+        ];
+        return all.Where(one => one.Length > 0).Select(one => (one.Field, one.Without));
+    }
 
     /// <summary>Returns the command line that starts the same run, on a server if it has an address.</summary>
     public string ToCommand(bool isSwarm, string? server) => string.Join(' ', [

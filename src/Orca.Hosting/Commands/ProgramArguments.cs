@@ -91,14 +91,17 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         string[] names = [.. _declared.Keys, .. Options.Select(option => option.Name)];
         var unknown = parsed.UnmatchedTokens.Where(token => token.StartsWith("--", StringComparison.Ordinal)).Select(token => token.Split('=')[0]).Distinct().ToList();
         IEnumerable<Problem> problems =
-            unknown.Count > 0 ? unknown.Select(
-                name => new Problem($"Unknown option '{name}'.") { Advice = OptionAdvice.For(name, names) ?? HelpAdvice })
+            unknown.Count > 0 ? unknown.Select(name => ExplainUnknown(name, names))
             : parsed.FindSplitValue() is { } split ? [split]
             : parsed.UnmatchedTokens is [var stray, ..] ? [new Problem($"'{stray}' isn't an option.") { Advice = HelpAdvice }]
             : parsed.Errors.Count > 0 ? parsed.Errors.Select(error => new Problem(error.Message) { Advice = error.Message.EndsWith("has no value.", StringComparison.Ordinal) ? HelpAdvice : null })
             : RunOptions.CheckPlace(parsed) is { } misplaced ? [misplaced] : [];
         return [.. _problems, .. problems];
     }
+
+    private static Problem ExplainUnknown(string option, string[] known) => option == RunOptions.Server.Name
+        ? RunOptions.ServerNeedsPackage
+        : new($"Unknown option '{option}'.") { Advice = OptionAdvice.For(option, known) ?? HelpAdvice };
 
     /// <summary>Reads the layers that override the plan: the environment's file, then the options.</summary>
     public Outcome<PlanLayer[]> ReadOverrides()

@@ -183,6 +183,11 @@ internal static class RunOptions
 
     public static Problem BothPushOptions => new("'--push' uses a feed, and '--no-push' doesn't: use only one of them.");
 
+    public static Problem ServerNeedsPackage => new("'--server' uploads nothing, so it runs only a package from the server's feeds.")
+    {
+        Advice = "Push the test to such a feed, and name its ID, such as Acme.Shop.LoadTests@1.4.*.",
+    };
+
     /// <summary>Checks that valid options agree on where a run takes place: in this process, or on a swarm.</summary>
     public static Problem? CheckPlace(ParseResult parsed)
     {

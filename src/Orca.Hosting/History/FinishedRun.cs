@@ -63,7 +63,7 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
         static string SayProcessors(Results.RunSetup setup) => Figures.Count(setup.Processors, "CPU");
     }
 
-    public string GetLink(string root) => Report?.GetLink(root) ?? $"{root}history/runs/{Uri.EscapeDataString(Summary.Id)}";
+    public string GetLink(string root) => Report?.GetLink(root) ?? $"{root}history/runs/{Uri.EscapeDataString(Summary.Identity)}";
 
     public string GetHistoryLink(string root) =>
         $"{root}history?test={Uri.EscapeDataString(Test)}&load={Uri.EscapeDataString(Load ?? "")}";

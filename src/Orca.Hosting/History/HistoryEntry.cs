@@ -34,8 +34,8 @@ internal abstract class HistoryEntry(string folder)
     /// <summary>Gets the class that colors a verdict.</summary>
     public static string GetTone(RunReport report) => report.Sentence.IsWarning ? "warned" : report.Verdict.ToString().ToLowerInvariant();
 
-    /// <summary>Returns whether a process still works on it. One that was killed can only be told by its silence.</summary>
-    public bool IsRunning(DateTimeOffset now) =>
+    /// <summary>Returns whether a process still works on it, as far as its silence tells.</summary>
+    public virtual bool IsRunning(DateTimeOffset now) =>
         IsUnfinished && (now - LastWritten).TotalSeconds < LongestSilence.TotalSeconds + (2 * (Head?.Interval.TotalSeconds ?? 0));
 
     public virtual string GetLink(string root) => $"{root}reports/{string.Join('/', folder.Split('/').Select(Uri.EscapeDataString))}";

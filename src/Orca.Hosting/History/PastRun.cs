@@ -24,6 +24,12 @@ internal sealed class PastRun(string folder, FileInfo file) : HistoryEntry(folde
 
     public bool IsDamaged => _damage is not null;
 
+    /// <summary>Gets or sets whether the run's identity leads to this report, and not to another one in the same folder.</summary>
+    public bool IsFoundByIdentity { get; set; }
+
+    /// <summary>Gets what an address names it by. Each replica can have another name for the folder, so that comes last.</summary>
+    public string Reference => IsFoundByIdentity && !IsDamaged ? Head!.Identity : Folder;
+
     public override bool IsUnfinished => file.Name == UnfinishedReport.Name;
 
     public override string Word => IsDamaged ? "damaged" : IsUnfinished ? "unfinished" : Head!.Verdict.ToString().ToLowerInvariant();
@@ -44,6 +50,12 @@ internal sealed class PastRun(string folder, FileInfo file) : HistoryEntry(folde
         await run.MarkAsync(run.ReadHeadAsync(ct));
         return run;
     }
+
+    public override bool IsRunning(DateTimeOffset now) =>
+        IsUnfinished && (UnfinishedReport.IsBeingWritten(file.DirectoryName!) ?? base.IsRunning(now));
+
+    public override string GetLink(string root) =>
+        IsFoundByIdentity && !IsDamaged ? $"{root}runs/{Uri.EscapeDataString(Reference)}" : base.GetLink(root);
 
     public bool IsSameAs(FileInfo other) => (file.Length, file.LastWriteTimeUtc) == (other.Length, other.LastWriteTimeUtc);
 

@@ -17,7 +17,6 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
 
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TurnPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan SameRunWithin = TimeSpan.FromHours(12);
     private static readonly EnumerationOptions WithoutLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint | FileAttributes.Hidden };
 
     private readonly SemaphoreSlim _scanning = new(1);
@@ -63,22 +62,20 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
 
     public async Task<PastRun?> FindAsync(string folder, CancellationToken ct) => (await ListAsync(ct)).FirstOrDefault(run => run.Folder == folder);
 
-    /// <summary>Finds the latest complete report of a run. A run ID can be used again after a day, so <paramref name="near"/> can say when the run began.</summary>
-    public async Task<PastRun?> FindFinishedAsync(string runId, DateTimeOffset? near, CancellationToken ct) =>
-        (await ListAsync(ct)).FirstOrDefault(run => !run.IsUnfinished && run.Head?.RunId == runId && (near is null || (run.Time - near.Value).Duration() < SameRunWithin));
+    /// <summary>Finds the report of a run by its identity, or the latest one with an ID. It can be unfinished.</summary>
+    public async Task<PastRun?> FindRunAsync(string reference, CancellationToken ct) =>
+        (await ListAsync(ct)).FirstOrDefault(run => run.Head is { } head && RunIdentity.Names(reference, head.RunId, head.Announced));
 
-    /// <summary>Reads the report that <see cref="FindFinishedAsync"/> finds. Returns null if there is none, or it's damaged.</summary>
-    public async Task<RunReport?> ReadFinishedAsync(string runId, DateTimeOffset? near, CancellationToken ct) =>
-        await FindFinishedAsync(runId, near, ct) is { } known && (await known.ReadAsync(ct)).TryGet(out var report, out _)
-            ? report with { Folder = Path.GetDirectoryName(known.Path) }
-            : null;
+    /// <summary>Reads a whole report. Returns null if it's damaged.</summary>
+    public static async Task<RunReport?> ReadAsync(PastRun run, CancellationToken ct) =>
+        (await run.ReadAsync(ct)).TryGet(out var report, out _) ? report with { Folder = Path.GetDirectoryName(run.Path) } : null;
 
     /// <summary>Stores the report of a run that another process has led. If that process has written one to this folder, returns that one instead.</summary>
     public async Task<RunReport> KeepAsync(RunReport report, CancellationToken ct)
     {
         await using var turn = await TakeTurnAsync(ct);
         Expire();
-        if (await ReadFinishedAsync(report.RunId, report.StartTime ?? report.EndTime, ct) is { } leaders)
+        if (await FindRunAsync(report.Identity, ct) is { IsUnfinished: false } known && await ReadAsync(known, ct) is { } leaders)
         {
             return leaders;
         }
@@ -200,13 +197,20 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
 
         // A killed leader leaves an unfinished report beside the one of the leader that took over.
         var finished = _byPath.Values.Where(run => run is { IsUnfinished: false, IsDamaged: false })
-            .Select(run => run.Head?.RunId).ToHashSet();
-        found = [.. found.Where(entry => !entry.Run.IsUnfinished || !finished.Contains(entry.Run.Head?.RunId))
+            .Select(run => run.Head?.Identity).ToHashSet();
+        found = [.. found.Where(entry => !entry.Run.IsUnfinished || !finished.Contains(entry.Run.Head?.Identity))
             .OrderByDescending(entry => entry.Run.Time)];
         var runs = found.ToLookup(entry => entry.Series, entry => entry.Run);
         _seriesByPath = allSeries.ToDictionary(
             path => path, path => new PastSeries(GetName(path), path, [.. runs[path]], _seriesByPath.GetValueOrDefault(path)));
         _listed = [.. found.Select(entry => entry.Run)];
+        HashSet<string> taken = [];
+        foreach (var run in _listed)
+        {
+            run.IsFoundByIdentity = run.Head is { } head && taken.Add(head.Identity);
+            taken.Add(run.Head?.RunId ?? "");
+        }
+
         _rows = [.. runs[null].Concat<HistoryEntry>(_seriesByPath.Values).OrderByDescending(row => row.Time)];
 
         string GetName(string folder) => Path.GetRelativePath(root, folder).Replace(Path.DirectorySeparatorChar, '/');

@@ -61,14 +61,14 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
 
     public async Task<FiguresOfRuns> ReadAsync(IReadOnlyList<FinishedRun> runs, CancellationToken ct)
     {
-        List<string> ids = [.. runs.Where(run => run.Report is null).Select(run => run.Summary.Id)];
+        List<string> ids = [.. runs.Where(run => run.Report is null).Select(run => run.Summary.Id).Distinct()];
         var read = ids.Count == 0 ? new Dictionary<string, List<FinalFigures>>() : await Archive!.ReadAsync(ids, ct);
         var stored = read.TryGet(out var found, out var problems) ? found : [];
         Dictionary<FinishedRun, List<FinalFigures>> figures = [];
         var missing = 0;
         foreach (var run in runs)
         {
-            var ofRun = run.Report is { } report ? await report.ReadFiguresAsync(ct) : stored.GetValueOrDefault(run.Summary.Id);
+            var ofRun = run.Report is { } report ? await report.ReadFiguresAsync(ct) : stored.GetValueOrDefault(run.Summary.Identity);
             figures[run] = ReportFigures.WithVerdict(ofRun ?? [], run.Summary.Verdict);
             missing += ofRun is null ? 1 : 0;
         }
@@ -144,18 +144,18 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
     {
         var reports = (await folder.ListRowsAsync(ct)).OfType<PastRun>().Where(run => run is { IsUnfinished: false, IsDamaged: false });
         var local = reports.Select(report => new FinishedRun(report.Summary!, report)).DistinctBy(run => Identify(run.Summary)).ToList();
-        var known = local.ToLookup(run => run.Summary.Id, run => run.Summary);
+        var known = local.ToLookup(run => run.Summary.Identity, run => run.Summary);
         var deleted = _deleted.ToLookup(run => run.Run);
-        var all = stored.Runs.Where(run => !known[run.Id].Any(own => IsSame(own, run)))
+        var all = stored.Runs.Where(run => !known[run.Identity].Any(own => IsSame(own, run)))
             .Select(run => new FinishedRun(run)).Concat(local)
             .Where(run => !run.Summary.Tags.ContainsKey(FeedPositions.Name))
-            .Where(run => !deleted[run.Summary.Id].Any(one => one.Is(run.Summary.Id, run.Summary.Time)))
+            .Where(run => !deleted[run.Summary.Id].Any(one => one.Is(run.Summary.Id, run.Summary.Announced, run.Summary.Time)))
             .Where(run => isShown?.Invoke(run.Summary) != false)
             .OrderByDescending(run => run.Summary.Time).ThenByDescending(run => run.Summary.Id, StringComparer.Ordinal);
         return new(SeparateRequests(JoinAcrossUpgrade(SeparateOwners([.. all]))), stored.Problem);
 
         // A run ID can be used again.
-        static (string Id, long Start) Identify(RunSummary run) => (run.Id, run.Time.ToUnixTimeSeconds());
+        static (string Id, long Start) Identify(RunSummary run) => (run.Identity, run.Time.ToUnixTimeSeconds());
     }
 
     // Each replica has its own clock. For a run without load, the leader takes the time of its end, and a follower that of its start.

@@ -33,6 +33,7 @@ internal sealed partial record TestVariant(FinishedRun Latest, List<FinishedRun>
     {
         var hasTargets = variants.DistinctBy(variant => variant.Latest.Summary.Target).Count() > 1;
         var hasPlans = variants.DistinctBy(variant => variant.Latest.Summary.Fingerprint).Count() > 1;
+        var hasEndpoints = variants.DistinctBy(variant => variant.Latest.Summary.Setup?.Endpoint).Count() > 1;
         var known = variants.Select(variant => variant.Latest.Summary.Settings).OfType<string[]>().ToList();
         var uses = known.SelectMany(settings => settings).OfType<string>().ToLookup(setting => setting);
         var differing = uses.Where(same => same.Count() < known.Count).Select(same => same.Key).ToHashSet();
@@ -44,6 +45,11 @@ internal sealed partial record TestVariant(FinishedRun Latest, List<FinishedRun>
             var summary = variant.Latest.Summary;
             var own = (summary.Settings ?? []).Where(differing.Contains).OrderBy(setting => uses[setting].Count()).Take(MostSettings);
             List<string> parts = [.. own.Select(setting => Shorten(setting, hasScenarios))];
+            if (hasEndpoints && summary.Setup?.Endpoint is { } endpoint)
+            {
+                parts.Insert(0, endpoint);
+            }
+
             if (parts.Count == 0 && hasPlans && known.Count < variants.Count)
             {
                 parts.Add(variant.SayRate());

@@ -83,7 +83,7 @@ internal sealed class HttpFile(string file)
 
         // 2. The file's own requests go first, because the first one names the target.
         List<HttpBlock> sent = [.. blocks.Where(wanted.Contains).OrderBy(block => block.Document != main)];
-        var list = new RequestList();
+        var list = new RequestList { Variables = variables.Texts };
         var encoding = new ColumnEncoding(data);
         foreach (var block in sent.Where(block => block.Problems.Count == 0))
         {

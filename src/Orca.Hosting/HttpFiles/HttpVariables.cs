@@ -25,6 +25,9 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
     /// <summary>Gets the names of the variables that were used.</summary>
     public HashSet<string> Used { get; } = [];
 
+    /// <summary>Gets the used variables that have a text, each with whether that is secret.</summary>
+    public Dictionary<string, bool> Texts { get; } = [];
+
     public IEnumerable<string> DefaultHeaders => environment.DefaultHeaders;
 
     public static FormatException Refuse(string placeholder, string why) => new($"'{{{{{Redaction.ForDisplay(placeholder)}}}}}' {why}");
@@ -233,8 +236,14 @@ internal sealed partial class HttpVariables(HttpEnvironment environment, IReadOn
 
     private List<RequestPart> ExpandVariable(string name, RequestPart value, int line, int depth)
     {
+        var isSecret = value.Secret is not null || Credentials.IsName(name);
+        if (value.Kind == PartKind.Text)
+        {
+            Texts.TryAdd(name, isSecret);
+        }
+
         var parts = value.Kind == PartKind.Column ? [value] : ExpandValue(value.Text, name, line, depth);
-        return value.Secret is null && !Credentials.IsName(name) ? parts : [.. RequestParts.Join([.. parts]).Select(Hide)];
+        return isSecret ? [.. RequestParts.Join([.. parts]).Select(Hide)] : parts;
 
         RequestPart Hide(RequestPart part) =>
             part is { Kind: PartKind.Text, Secret: null, Text: not ("Bearer " or "Basic " or "/" or ":" or " ") }

@@ -36,6 +36,9 @@ internal sealed partial class RequestList
     /// <summary>Gets or sets the columns of data files that the requests use, or null.</summary>
     public Dictionary<string, DataColumn>? Columns { get; set; }
 
+    /// <inheritdoc cref="HttpVariables.Texts"/>
+    public Dictionary<string, bool> Variables { get; init; } = [];
+
     /// <summary>Gets what Orca has chosen for the user, in sentences.</summary>
     public List<string> Notes { get; } = [];
 

@@ -100,7 +100,7 @@ internal sealed class LedRuns(
     {
         lock (_lock)
         {
-            _runs.RemoveAll(run => run.Id == deleted.Run && run.Completion.IsCompleted && deleted.Is(run.Id, run.Summary.Time));
+            _runs.RemoveAll(run => run.Id == deleted.Run && run.Completion.IsCompleted && RunRemover.IsOf(deleted, run));
         }
     }
 
@@ -131,6 +131,10 @@ internal sealed class LedRuns(
         await ending.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         all.Keys.ToList().ForEach(run => run.Abandon());
         await board.DisposeAsync();
+        if (all.Count > 0 && dashboard?.WaitForPages is { } waitForPages)
+        {
+            await waitForPages().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     // A host can be disposed without a stop, as in a unit test. A leader may wait for Redis without an end.
@@ -313,4 +317,8 @@ internal sealed class LedRuns(
 }
 
 /// <summary>Marks a host with a dashboard. Its runner follows all runs of the swarm, and takes over each that loses its leader.</summary>
-internal sealed class DashboardRole;
+internal sealed class DashboardRole
+{
+    /// <summary>Gets or sets what gives open pages the time to fetch the end of their runs before the web server stops.</summary>
+    public Func<Task>? WaitForPages { get; set; }
+}

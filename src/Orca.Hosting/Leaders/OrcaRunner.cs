@@ -16,6 +16,7 @@ internal sealed class OrcaRunner(
     RunFinder finder,
     SwarmWatch swarm,
     RunRemover remover,
+    TeamLoads loads,
     TimeProvider clock) : IOrcaRunner
 {
     private const string Anonymous = "an anonymous user";
@@ -128,6 +129,7 @@ internal sealed class OrcaRunner(
             Request = RecordedRequest.Of(caller.Fields, prepared),
             QueueTimeout = options.QueueTimeout,
             HandsOver = led.HandsOver(options),
+            Lease = caller.Lease,
             Key = key,
         };
         ct.ThrowIfCancellationRequested();
@@ -157,7 +159,7 @@ internal sealed class OrcaRunner(
             return problems;
         }
 
-        Demand(await gate.RefuseAsync(user, OrcaAction.Stop, run, [], cancellationToken));
+        Demand(await gate.RefuseAsync(user, OrcaAction.Stop, run, cancellationToken));
         var name = RunGate.NameOf(user);
         var stop = new StopRequest($"{name ?? Anonymous}: {reason}") { By = name };
         return await run.SendStopAsync(stop, cancellationToken) is { } problem ? problem : run;
@@ -169,7 +171,7 @@ internal sealed class OrcaRunner(
             ? await ChangeLoadAsync(run, user, new("", scenario, load, default, RunGate.NameOf(user) ?? Anonymous), cancellationToken)
             : problems;
 
-    /// <summary>Changes the load if the rules allow it beside the earlier changes, and no other change comes between.</summary>
+    /// <summary>Changes the load if the rules allow it beside earlier changes and the team's runs, and no other comes between.</summary>
     /// <exception cref="UnauthorizedAccessException">The gate refuses the user.</exception>
     public async Task<Outcome<LoadChange>> ChangeLoadAsync(OrcaRun run, ClaimsPrincipal user, LoadChange wanted, CancellationToken ct)
     {
@@ -180,19 +182,32 @@ internal sealed class OrcaRunner(
             return await run.ChangeLoadAsync(wanted.Scenario, wanted.Load, wanted.By, ct);
         }
 
+        // The change can apply although its caller has given up, so the team's turn lasts until the leader has answered.
+        return await ChangeInTurnAsync(run, user, wanted, ct).WaitAsync(ct);
+    }
+
+    private async Task<Outcome<LoadChange>> ChangeInTurnAsync(OrcaRun run, ClaimsPrincipal user, LoadChange wanted, CancellationToken ct)
+    {
         if (run.Source is not { } source)
         {
             return new Problem("The run has ended.");
         }
 
+        await using var turns = new StartTurns(swarm.Store, swarm.Names, clock);
+        if (run.Summary.Team is { } team && await turns.TakeAsync(team, ct) is { } outage)
+        {
+            return outage;
+        }
+
         LoadChangeSender sender = new(source.Store, source.Names, run.Id, source.Clock);
-        if (!(await sender.ReadChangesAsync(ct)).TryGet(out var earlier, out var problems))
+        if (!(await sender.ReadChangesAsync(ct)).TryGet(out var earlier, out var problems)
+            || !(await loads.ReadAsync(ct)).TryGet(out var all, out problems))
         {
             return problems;
         }
 
-        Demand(await gate.RefuseAsync(user, OrcaAction.Change, run, [.. earlier, wanted], ct));
-        return await sender.SendAsync(wanted.Scenario, wanted.Load, wanted.By, ct, after: earlier.Length);
+        Demand(await gate.RefuseChangeAsync(user, run, [.. earlier, wanted], all.FindAll(other => other.Run != run.Id), ct));
+        return await sender.SendAsync(wanted.Scenario, wanted.Load, wanted.By, CancellationToken.None, after: earlier.Length);
     }
 
     public async Task<Outcome<OrcaRunSummary>> DeleteAsync(string id, ClaimsPrincipal user, CancellationToken cancellationToken = default)
@@ -206,7 +221,7 @@ internal sealed class OrcaRunner(
         }
         catch (IOException e)
         {
-            return new Problem(e.Message);
+            return new Problem(e.Message) { IsTemporary = true };
         }
     }
 
@@ -219,7 +234,7 @@ internal sealed class OrcaRunner(
             return new Problem($"Run {run.Id} is in progress.") { Advice = "Stop it first." };
         }
 
-        Demand(await gate.RefuseAsync(user, OrcaAction.Delete, run, [], ct));
+        Demand(await gate.RefuseAsync(user, OrcaAction.Delete, run, ct));
         var summary = run.Summary;
         if (summary.IsOfSeries)
         {
@@ -242,11 +257,11 @@ internal sealed class OrcaRunner(
                 return new Problem($"No run '{id}' is in progress.");
             }
 
-            return run.Completion.IsCompleted ? (await run.Completion).Problems : run;
+            return run.Completion.IsCompleted ? (await run.Completion).Problems[0] with { IsTemporary = true } : run;
         }
         catch (IOException e)
         {
-            return new Problem(e.Message);
+            return new Problem(e.Message) { IsTemporary = true };
         }
     }
 
@@ -264,18 +279,31 @@ internal sealed class OrcaRunner(
         return new(refusal) { IsForbidden = true };
     }
 
-    // Only the rules know the team. If it has started another run meanwhile, they decide again.
+    // Only the rules know the team. If it has started or changed another run meanwhile, they decide again.
     private async Task<GateAnswer> AskInTurnAsync(ClaimsPrincipal? user, PreparedRun prepared, StartTurns turns, CancellationToken ct)
     {
-        if (gate.HasRules)
+        if (!gate.HasRules)
         {
-            await turns.LookAsync(ct);
+            return new(Refusal: null);
         }
 
-        var answer = await gate.AskToStartAsync(user, prepared, isProbe: false, ct);
-        return answer is { Refusal: null, Team: { } team } && await turns.TakeAsync(team, ct)
-            ? await gate.AskToStartAsync(user, prepared, isProbe: false, ct)
-            : answer;
+        await turns.LookAsync(ct);
+        var answer = await AskAsync();
+        if (answer is not { Refusal: null, Team: { } team })
+        {
+            return answer;
+        }
+
+        if (await turns.TakeAsync(team, ct) is { } outage)
+        {
+            throw new OrcaStartException(outage) { IsTransient = true };
+        }
+
+        return turns.HasMissedOne ? await AskAsync() : answer;
+
+        async Task<GateAnswer> AskAsync() => (await loads.ReadAsync(ct)).TryGet(out var others, out var problems)
+            ? await gate.AskToStartAsync(user, prepared, others, isProbe: false, ct)
+            : throw new OrcaStartException(problems) { IsTransient = true };
     }
 
     // The run of a repeated request can be what fills the quota. Without a filter, only its starter gets it.
@@ -346,7 +374,7 @@ internal sealed class OrcaRunner(
         }
         catch (IOException e)
         {
-            throw new OrcaStartException(new Problem(e.Message)) { IsTransient = true };
+            throw new OrcaStartException(new Problem(e.Message) { IsTemporary = true }) { IsTransient = true };
         }
     }
 
@@ -383,6 +411,9 @@ internal sealed class OrcaRunner(
 /// <param name="Fields">The request's values, by the fields of the dashboard's API. Null stands for one that has no text.</param>
 internal sealed record Caller(ClaimsPrincipal? User, string? Key, string Request, IEnumerable<(string Field, string? Value)> Fields)
 {
+    /// <inheritdoc cref="RunTerms.Lease"/>
+    public TimeSpan? Lease { get; init; }
+
     public bool HasStarted(OrcaRun run) => run.Summary.StartedBy is { } starter && starter == RunGate.NameOf(User);
 
     /// <summary>Returns the caller with a key that no other team has.</summary>

@@ -17,11 +17,14 @@ internal static class RecordedRequest
         var masked = whole.Except(ListTexts(JsonNode.Parse(PlanFile.WriteRedacted(run.Plan)))).ToList();
         var maskedNames = masked.Select(entry => LastName(entry.Path)).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var byIsKept = fields.Where(given => given.Value != "").ToLookup(given => given.Value is { } value && CanKeep(value));
+        ImmutableArray<string> missing = [.. byIsKept[false].Where(given => given.Field == "parameters")
+            .Select(given => given.Value?.Split('=')[0]).OfType<string>().Where(CanKeep).Distinct()];
         return new()
         {
             Fields = byIsKept[true].GroupBy(given => given.Field, given => given.Value!)
                 .ToImmutableSortedDictionary(field => field.Key, field => field.ToImmutableArray(), StringComparer.Ordinal),
             Incomplete = [.. byIsKept[false].Select(given => given.Field).Distinct()],
+            MissingParameters = missing.IsEmpty ? null : missing,
         };
 
         // The form has one value on each line.

@@ -15,6 +15,9 @@ internal sealed class RunBoard(TimeProvider clock, ILogger<RunBoard> logger, Rep
     private readonly Dictionary<string, Entry> _runs = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _disposed = new();
 
+    /// <summary>Gets a token that is canceled once the host has stopped its runs, or has left them to others.</summary>
+    public CancellationToken Closed => _disposed.Token;
+
     public IReadOnlyList<OrcaRun> Going
     {
         get

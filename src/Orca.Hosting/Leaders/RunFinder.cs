@@ -42,17 +42,21 @@ internal sealed partial class RunFinder(
         return run.State == OrcaRunState.Ended;
     }
 
+    /// <summary>Finds a run by its identity, or the latest one with an ID.</summary>
     /// <exception cref="IOException">Redis is unavailable or this host stops, and nothing else has the run.</exception>
-    public async Task<OrcaRun?> FindAsync(string id, bool asksArchive, CancellationToken ct)
+    public async Task<OrcaRun?> FindAsync(string reference, bool asksArchive, CancellationToken ct)
     {
-        if (await FindHereAsync(id, ct) is { } here)
+        var id = RunIdentity.GetId(reference);
+        if (await FindHereAsync(id, ct) is { } here && (reference == id || reference == here.Summary.Identity))
         {
             return here;
         }
 
-        // An ID can be used again, so a run in progress comes before a report.
+        // An ID can be used again, so a run in Redis comes before the reports of others.
         var (document, outage) = await ReadDocumentAsync(id, ct);
-        if (document is not { IsOver: false } && await ReadReportAsync(id, document?.Announced, ct) is { } reported)
+        document = RunIdentity.Names(reference, id, document?.Announced) ? document : null;
+        var past = await history.FindRunAsync(document is null ? reference : RunIdentity.Of(id, document.Announced), ct);
+        if (document is not { IsOver: false } && past is { IsUnfinished: false } && await ReadReportAsync(past, ct) is { } reported)
         {
             return reported;
         }
@@ -63,8 +67,18 @@ internal sealed partial class RunFinder(
             return await FollowAsync(id, ct);
         }
 
-        var archived = asksArchive ? await ReadArchiveAsync(id, ct) : null;
-        return archived is not null || outage is null ? archived : throw new IOException(outage.ToString());
+        if (asksArchive && await ReadArchiveAsync(past?.Head!.Identity ?? reference, ct) is { } archived)
+        {
+            return archived;
+        }
+
+        if (outage is not null)
+        {
+            throw new IOException(outage.ToString());
+        }
+
+        // Its process was killed, and no leader can take it over.
+        return past is { IsUnfinished: true } && !past.IsRunning(clock.GetUtcNow()) ? await ReadReportAsync(past, ct) : null;
     }
 
     public async Task<IReadOnlyList<OrcaRunSummary>> ListAsync(CancellationToken ct)
@@ -133,25 +147,21 @@ internal sealed partial class RunFinder(
             : default;
     }
 
-    private async Task<OrcaRun?> ReadReportAsync(string id, DateTimeOffset? announced, CancellationToken ct)
+    private static async Task<OrcaRun?> ReadReportAsync(PastRun past, CancellationToken ct) =>
+        await ReportHistory.ReadAsync(past, ct) is { } report
+            ? new(report.RunId, new(report.ExitCode, report, [])) { Plan = ReadPlan(report) }
+            : null;
+
+    private async Task<OrcaRun?> ReadArchiveAsync(string reference, CancellationToken ct)
     {
-        if (await history.ReadFinishedAsync(id, announced, ct) is not { } report)
+        var finished = (await catalog.ListAsync(ct)).Runs.Select(run => run.Summary);
+        if (finished.FirstOrDefault(run => RunIdentity.Names(reference, run.Id, run.Announced)) is not { } found)
         {
             return null;
         }
 
-        return new(id, new(report.ExitCode, report, [])) { Plan = ReadPlan(report) };
-    }
-
-    private async Task<OrcaRun?> ReadArchiveAsync(string id, CancellationToken ct)
-    {
-        if ((await catalog.ListAsync(ct)).Runs.Find(run => run.Summary.Id == id) is not { } found)
-        {
-            return null;
-        }
-
-        var summary = OrcaRunSummary.Of(found.Summary);
-        var missing = new Problem($"This host has no report of run {id}, only its summary from Elasticsearch.");
-        return new(id, new(summary.ExitCode!.Value, null, [missing])) { Listed = summary };
+        var summary = OrcaRunSummary.Of(found);
+        var missing = new Problem($"This host has no report of run {found.Id}, only its summary from Elasticsearch.");
+        return new(found.Id, new(summary.ExitCode!.Value, null, [missing])) { Listed = summary };
     }
 }

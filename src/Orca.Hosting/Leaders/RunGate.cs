@@ -63,15 +63,33 @@ internal sealed class RunGate(
         return isShown;
     }
 
-    /// <summary>Asks whether a user may start a run.</summary>
-    public Task<GateAnswer> AskToStartAsync(ClaimsPrincipal? user, PreparedRun run, bool isProbe, CancellationToken ct) =>
-        AskAsync(new(user ?? Nobody, OrcaAction.Start, run.ShownPlan) { IsProbe = isProbe }, ct);
+    /// <summary>Asks whether a user may start a run beside some others.</summary>
+    public Task<GateAnswer> AskToStartAsync(
+        ClaimsPrincipal? user, PreparedRun run, IReadOnlyList<TeamLoad> others, bool isProbe, CancellationToken ct) =>
+        AskAsync(new(user ?? Nobody, OrcaAction.Start, run.ShownPlan) { IsProbe = isProbe, OtherRuns = others }, ct);
 
-    /// <summary>Returns why a user may not stop or delete a run, or give it the load of some changes; or null.</summary>
-    public async Task<Problem?> RefuseAsync(
-        ClaimsPrincipal user, OrcaAction action, OrcaRun run, IReadOnlyList<LoadChange> changes, CancellationToken ct)
+    /// <summary>Returns why a user may not stop or delete a run, or null.</summary>
+    public async Task<Problem?> RefuseAsync(ClaimsPrincipal user, OrcaAction action, OrcaRun run, CancellationToken ct) =>
+        Log(await AskAsync(user, action, run.Summary, run.Plan, others: [], isProbe: false, ct), user, action, run);
+
+    /// <summary>Returns why a user may not give a run the load of some changes beside some other runs, or null.</summary>
+    public async Task<Problem?> RefuseChangeAsync(
+        ClaimsPrincipal user, OrcaRun run, IReadOnlyList<LoadChange> changes, IReadOnlyList<TeamLoad> others, CancellationToken ct)
     {
-        var answer = await AskAsync(user, action, run.Summary, Change(run.Plan, changes), isProbe: false, ct);
+        var plan = run.Plan is null ? null : ManualLoad.Apply(run.Plan, changes);
+        return Log(await AskAsync(user, OrcaAction.Change, run.Summary, plan, others, isProbe: false, ct), user, OrcaAction.Change, run);
+    }
+
+    /// <summary>Returns whether a page should offer a user an action on a run.</summary>
+    public async Task<bool> OffersAsync(
+        OrcaAction action, ClaimsPrincipal user, OrcaRunSummary run, RunPlan? plan, CancellationToken ct) =>
+        await AskAsync(user, action, run, plan, others: [], isProbe: true, ct) is { Refusal: null };
+
+    public void LogRefusal(ClaimsPrincipal? user, OrcaAction action, string? runId, string refusal) =>
+        HostingLog.Refused(logger, action, NameOf(user) ?? "an anonymous user", runId ?? "a new run", refusal);
+
+    private Problem? Log(GateAnswer answer, ClaimsPrincipal user, OrcaAction action, OrcaRun run)
+    {
         if (answer.Refusal is { } refusal)
         {
             LogRefusal(user, action, run.Id, refusal.What);
@@ -80,19 +98,9 @@ internal sealed class RunGate(
         return answer.Refusal;
     }
 
-    /// <summary>Returns whether a page should offer a user an action on a run.</summary>
-    public async Task<bool> OffersAsync(
-        OrcaAction action, ClaimsPrincipal user, OrcaRunSummary run, RunPlan? plan, CancellationToken ct) =>
-        await AskAsync(user, action, run, plan, isProbe: true, ct) is { Refusal: null };
-
-    public void LogRefusal(ClaimsPrincipal? user, OrcaAction action, string? runId, string refusal) =>
-        HostingLog.Refused(logger, action, NameOf(user) ?? "an anonymous user", runId ?? "a new run", refusal);
-
-    private static RunPlan? Change(RunPlan? plan, IReadOnlyList<LoadChange> changes) =>
-        plan is null || changes.Count == 0 ? plan : ManualLoad.Apply(plan, changes);
-
     private Task<GateAnswer> AskAsync(
-        ClaimsPrincipal user, OrcaAction action, OrcaRunSummary run, RunPlan? plan, bool isProbe, CancellationToken ct)
+        ClaimsPrincipal user, OrcaAction action, OrcaRunSummary run, RunPlan? plan, IReadOnlyList<TeamLoad> others, bool isProbe,
+        CancellationToken ct)
     {
         plan ??= action == OrcaAction.Delete ? run.Outline : null;
         if (plan is null)
@@ -101,7 +109,7 @@ internal sealed class RunGate(
             return Task.FromResult(new GateAnswer(HasRules ? unknown : null));
         }
 
-        return AskAsync(new(user, action, plan) { StartedBy = run.StartedBy, Team = run.Team, IsProbe = isProbe }, ct);
+        return AskAsync(new(user, action, plan) { StartedBy = run.StartedBy, Team = run.Team, IsProbe = isProbe, OtherRuns = others }, ct);
     }
 
     private async Task<GateAnswer> AskAsync(OrcaAccessRequest request, CancellationToken ct)

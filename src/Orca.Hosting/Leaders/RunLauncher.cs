@@ -59,6 +59,7 @@ internal sealed class RunLauncher(
         using var replaced = CancellationTokenSource.CreateLinkedTokenSource(ended.Token);
         var working = Task.CompletedTask;
         IRunSink? diagnosis = null;
+        FilesSink? files = null;
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }
@@ -70,6 +71,7 @@ internal sealed class RunLauncher(
 
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
             var leading = CreateOptions(run, order, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
+            files = leading.Sinks.OfType<FilesSink>().FirstOrDefault();
             PreparedRun? prepared = null;
             LocalRun local = new(tests?.Tests, order.Isolation, order.Console, () => prepared is { NeedsProcess: true })
             {
@@ -121,6 +123,7 @@ internal sealed class RunLauncher(
         }
         finally
         {
+            files?.Unlock();
             await ended.CancelAsync().ConfigureAwait(false);
             await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ((diagnosis as IAsyncDisposable)?.DisposeAsync() ?? default).ConfigureAwait(false);

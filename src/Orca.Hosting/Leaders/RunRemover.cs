@@ -36,22 +36,23 @@ internal sealed class RunRemover(
 
     public bool WasDeleted(string id) => _known.Keys.Any(deleted => deleted.Run == id);
 
+    public static bool IsOf(DeletedRun deleted, OrcaRun run) =>
+        run.Summary is var summary && deleted.Is(run.Id, summary.Announced, summary.Time);
+
     /// <summary>Deletes a run that has ended. Returns why some of it is left, or null.</summary>
     public async Task<Problem?> DeleteAsync(OrcaRun run, string user, CancellationToken ct)
     {
-        // Without a report, the run can have waited for a day, and is the last with its ID.
-        var (time, now) = (run.Summary.Time, clock.GetUtcNow());
-        var deleted = (await run.Completion).Report is { } report
-            ? DeletedRun.Of(run.Id, report.Events.Select(happened => happened.Time).Append(time).Min(), report.EndTime, now)
-            : DeletedRun.Of(run.Id, time.AddDays(-1), now, now);
-        if (await Shared.AddAsync(deleted, now, ct) is { } outage)
+        // A full Redis takes the note of the deletion only after the run has made room for it.
+        var deleted = Describe(run.Summary, (await run.Completion).Report);
+        var unlisted = await Shared.AddAsync(deleted, clock.GetUtcNow(), ct);
+        if (unlisted is { Code: not ProblemCode.FullStore })
         {
-            return outage;
+            return unlisted;
         }
 
         HostingLog.Deleted(logger, run.Id, user);
-        Learn(deleted);
-        var shared = await RemoveSharedAsync(deleted, CancellationToken.None);
+        var removal = Learn(deleted, isListed: unlisted is null);
+        var shared = await RemoveSharedAsync(deleted, removal, CancellationToken.None);
         var here = await RemoveHereAsync(deleted, CancellationToken.None);
         return (shared ?? here) is { } left ? new($"Some of run {run.Id} is left, and Orca keeps trying. {left.What}") : null;
     }
@@ -70,13 +71,21 @@ internal sealed class RunRemover(
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(KeepRemovingHereAsync(stoppingToken), KeepRemovingSharedAsync(stoppingToken));
 
+    // Without a report, the run's first event is unknown. It can have waited for a day.
+    private static DeletedRun Describe(OrcaRunSummary run, Results.RunReport? report)
+    {
+        var events = report?.Events.Select(happened => happened.Time) ?? [run.Time.AddDays(-1)];
+        DateTimeOffset[] times = [.. events, run.Time, run.EndTime ?? run.Time];
+        return DeletedRun.Of(run.Id, run.Announced, times.Min(), times.Max());
+    }
+
     private async Task KeepRemovingHereAsync(CancellationToken ct)
     {
         while (true)
         {
             if ((await Shared.ListAsync(ct)).TryGet(out var listed, out _))
             {
-                Array.ForEach(listed, Learn);
+                Array.ForEach(listed, deleted => Learn(deleted, isListed: true));
             }
 
             foreach (var (deleted, removal) in _known.Where(known => !known.Value.IsDoneHere))
@@ -96,19 +105,21 @@ internal sealed class RunRemover(
         {
             foreach (var (deleted, removal) in _known.Where(known => !known.Value.IsDoneShared))
             {
-                removal.IsDoneShared = IsDone(deleted, removal, await RemoveSharedAsync(deleted, ct));
+                removal.IsDoneShared = IsDone(deleted, removal, await RemoveSharedAsync(deleted, removal, ct));
             }
 
             await Task.Delay(RetryAfter, clock, ct);
         }
     }
 
-    private void Learn(DeletedRun deleted)
+    private Removal Learn(DeletedRun deleted, bool isListed)
     {
-        if (_known.TryAdd(deleted, new(clock.GetTimestamp())))
+        if (_known.TryAdd(deleted, new(clock.GetTimestamp()) { IsListed = isListed }))
         {
             catalog.Hide(deleted);
         }
+
+        return _known[deleted];
     }
 
     private bool IsDone(DeletedRun deleted, Removal removal, Problem? problem)
@@ -123,12 +134,22 @@ internal sealed class RunRemover(
         return isSettled && problem is null;
     }
 
-    private async Task<Problem?> RemoveSharedAsync(DeletedRun deleted, CancellationToken ct) =>
-        await Shared.EraseAsync(deleted, ct) ?? await catalog.DeleteStoredAsync(deleted, ct);
+    private async Task<Problem?> RemoveSharedAsync(DeletedRun deleted, Removal removal, CancellationToken ct)
+    {
+        var inRedis = await Shared.EraseAsync(deleted, ct);
+        if (inRedis is null && !removal.IsListed)
+        {
+            inRedis = await Shared.AddAsync(deleted, clock.GetUtcNow(), ct);
+            removal.IsListed = inRedis is null;
+        }
+
+        var inStore = await catalog.DeleteStoredAsync(deleted, ct);
+        return inRedis ?? inStore;
+    }
 
     private async Task<Problem?> RemoveHereAsync(DeletedRun deleted, CancellationToken ct)
     {
-        if (board.Find(deleted.Run) is { } run && deleted.Is(run.Id, run.Summary.Time))
+        if (board.Find(deleted.Run) is { } run && IsOf(deleted, run))
         {
             if (!run.Completion.IsCompleted && !RunBoard.IsOnlyFollowed(run))
             {
@@ -145,12 +166,15 @@ internal sealed class RunRemover(
 
         led.Forget(deleted);
         var reports = await history.ListAllAsync(ct);
-        return history.Remove(reports.Where(report => deleted.Is(report.Head?.RunId, report.Time)));
+        return history.Remove(reports.Where(report => deleted.Is(report.Head?.RunId, report.Head?.Announced, report.Time)));
     }
 
     private sealed class Removal(long learnedAt)
     {
         public long LearnedAt => learnedAt;
+
+        /// <summary>Gets or sets whether the swarm's list has the deletion, from which other replicas learn of it.</summary>
+        public bool IsListed { get; set; }
 
         public bool IsDoneHere { get; set; }
 

@@ -4,8 +4,8 @@ using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;
 
-/// <summary>Lets a team start one run at a time on all replicas, so that a rule that counts its runs sees each of them.</summary>
-/// <remarks>A team's register has the time until which its turn is taken. Without Redis's answer, a start doesn't wait.</remarks>
+/// <summary>Lets a team start or change one run at a time on all replicas, so that its rule sees each of its runs.</summary>
+/// <remarks>A team's register has the time until which its turn is taken.</remarks>
 internal sealed class StartTurns(ISwarmStore store, SwarmNames names, TimeProvider clock) : IAsyncDisposable
 {
     // A killed replica doesn't give its turn back.
@@ -15,34 +15,46 @@ internal sealed class StartTurns(ISwarmStore store, SwarmNames names, TimeProvid
     private Dictionary<string, Register> _seen = [];
     private Register? _taken;
 
+    /// <summary>Gets whether the team has had another turn between the look and this one.</summary>
+    public bool HasMissedOne { get; private set; }
+
     /// <summary>Notes the starts so far. Call it before asking the rules.</summary>
     public async Task LookAsync(CancellationToken ct) =>
         _seen = (await store.ReadAsync(names.Starts, null, ct)).TryGet(out var stored, out _) ? stored : [];
 
-    /// <summary>Waits for a team's turn, and keeps it until disposed. Returns whether it has had another since the look.</summary>
-    public async Task<bool> TakeAsync(string team, CancellationToken ct)
+    /// <summary>Waits for a team's turn, and keeps it until disposed. Returns why it can't, or null.</summary>
+    public async Task<Problem?> TakeAsync(string team, CancellationToken ct)
     {
         var name = Convert.ToHexStringLower(Encoding.UTF8.GetBytes(team));
-        while ((await store.PutAsync(names.Starts, [], [], null, ct)).TryGet(out var reply, out _)
-            && await ReadAsync(name, ct) is { } last)
+        while (true)
         {
-            if (ReadEnd(last) > reply.Time.ToUnixTimeMilliseconds())
+            if (!(await store.PutAsync(names.Starts, [], [], null, ct)).TryGet(out var reply, out var problems)
+                || !(await store.ReadAsync(names.Starts, [name], ct)).TryGet(out var stored, out problems))
             {
-                await Task.Delay(Pause, clock, ct);
-                continue;
+                return problems[0];
             }
 
-            var end = (reply.Time + LongestTurn).ToUnixTimeMilliseconds();
-            Register own = new(name, last.Version + 1, Encoding.UTF8.GetBytes(FormattableString.Invariant($"{end} {Guid.NewGuid()}")));
-            await store.PutAsync(names.Starts, [own], [(name, last.Version)], null, CancellationToken.None);
-            if (await ReadAsync(name, CancellationToken.None) is { } stored && stored.Value.Span.SequenceEqual(own.Value.Span))
+            var last = stored.GetValueOrDefault(name);
+            if (ReadEnd(last) <= reply.Time.ToUnixTimeMilliseconds())
             {
-                _taken = own;
-                return last.Version != _seen.GetValueOrDefault(name).Version;
+                var end = (reply.Time + LongestTurn).ToUnixTimeMilliseconds();
+                Register own = new(name, last.Version + 1, Encoding.UTF8.GetBytes(FormattableString.Invariant($"{end} {Guid.NewGuid()}")));
+                if (!(await store.PutAsync(names.Starts, [own], [(name, last.Version)], null, default)).TryGet(out _, out problems)
+                    || !(await store.ReadAsync(names.Starts, [name], default)).TryGet(out stored, out problems))
+                {
+                    return problems[0];
+                }
+
+                if (stored.GetValueOrDefault(name).Value.Span.SequenceEqual(own.Value.Span))
+                {
+                    _taken = own;
+                    HasMissedOne = last.Version != _seen.GetValueOrDefault(name).Version;
+                    return null;
+                }
             }
+
+            await Task.Delay(Pause, clock, ct);
         }
-
-        return false;
     }
 
     public async ValueTask DisposeAsync()
@@ -55,7 +67,4 @@ internal sealed class StartTurns(ISwarmStore store, SwarmNames names, TimeProvid
 
     private static long ReadEnd(Register turn) =>
         long.TryParse(Encoding.UTF8.GetString(turn.Value.Span).Split(' ')[0], CultureInfo.InvariantCulture, out var end) ? end : 0;
-
-    private async Task<Register?> ReadAsync(string name, CancellationToken ct) =>
-        (await store.ReadAsync(names.Starts, [name], ct)).TryGet(out var stored, out _) ? stored.GetValueOrDefault(name) : null;
 }

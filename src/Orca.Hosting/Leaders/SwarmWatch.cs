@@ -187,7 +187,7 @@ internal sealed class SwarmWatch(
             {
                 Follow(entry.Run);
             }
-            else if (await history.FindFinishedAsync(entry.Run, entry.Announced, ct) is null)
+            else if (await history.FindRunAsync(RunIdentity.Of(entry.Run, entry.Announced), ct) is not { IsUnfinished: false })
             {
                 _catchingUp = Follow(entry.Run);
             }

@@ -133,6 +133,7 @@ public static partial class OrcaHostingExtensions
         if (services.All(service => service.ServiceType != typeof(OrcaRunner)))
         {
             services.AddSingleton<OrcaRunner>().AddSingleton<RunGate>().AddSingleton<LedRuns>().AddSingleton<RunBoard>();
+            services.AddSingleton<TeamLoads>();
             services.AddSingleton<SwarmWatch>().AddSingleton<RunFinder>().AddSingleton<ReportHistory>().AddSingleton<RunCatalog>();
             services.AddHostedService(static provider => provider.GetRequiredService<LedRuns>());
             services.AddHostedService(static provider => provider.GetRequiredService<SwarmWatch>());

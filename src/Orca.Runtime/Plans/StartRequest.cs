@@ -13,4 +13,7 @@ public sealed record StartRequest
 
     /// <summary>Gets the fields of which a value is left out, because it may be secret, or can't be written as a text.</summary>
     public ImmutableArray<string> Incomplete { get; init; } = [];
+
+    /// <summary>Gets the names of the parameters whose values are left out; <see langword="null"/> if there are none.</summary>
+    public ImmutableArray<string>? MissingParameters { get; init; }
 }

@@ -73,6 +73,9 @@ public sealed record RunStarted
 
     internal StartRequest? Request { get; init; }
 
+    /// <inheritdoc cref="RunReport.Announced"/>
+    internal DateTimeOffset? Announced { get; init; }
+
     /// <summary>Gets whether this leader took over the run. Its sinks get the earlier intervals again, which the sinks of the lost leader may have stored.</summary>
     public bool TakenOver { get; init; }
 

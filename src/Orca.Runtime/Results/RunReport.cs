@@ -57,6 +57,9 @@ public sealed record RunReport
     /// <summary>Gets notes about the figures that didn't change the verdict, such as how much delay the drones caused.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 
+    /// <summary>Gets when the run was announced, which tells it from others with its ID; <see langword="null"/> before 3.0.</summary>
+    public DateTimeOffset? Announced { get; init; }
+
     /// <summary>Gets the wall-clock time at which the load began, or <see langword="null"/> if it never began.</summary>
     public DateTimeOffset? StartTime { get; init; }
 
@@ -139,6 +142,9 @@ public sealed record RunReport
 
     /// <summary>Gets all measurements, for sinks that need complete histograms; <see langword="null"/> if the report was read from a file.</summary>
     internal IntervalDetail? Detail { get; init; }
+
+    /// <inheritdoc cref="RunIdentity.Of"/>
+    internal string Identity => RunIdentity.Of(RunId, Announced);
 
     /// <summary>Gets the plan's target, or null.</summary>
     internal Uri? Target => Uri.TryCreate(Plan.Target(), UriKind.Absolute, out var address) ? address : null;

@@ -15,6 +15,9 @@ public sealed record RunSetup
     /// <summary>Gets a hash of the methods, addresses, and bodies of a URL or a .http file; <see langword="null"/> for code.</summary>
     public string? Requests { get; init; }
 
+    /// <summary>Gets the method and the path of a URL's request, such as <c>GET /cart</c>; otherwise <see langword="null"/>.</summary>
+    public string? Endpoint { get; init; }
+
     /// <summary>Returns whether a run was stored before Orca 3.0, which has other defaults, and defines failures differently.</summary>
     internal static bool IsBefore3(RunSetup? setup) => setup?.OrcaVersion is null or "" or ['1' or '2', '.', ..];
 }

@@ -74,7 +74,8 @@ internal sealed partial class Leader
             // One try never uses up the time, because this process may have stood still in it.
             failingFor += TimeSpan.FromTicks(Math.Min(_options.Clock.GetElapsedTime(tried).Ticks, ConnectTimeout.Ticks / 2));
             tried = _options.Clock.GetTimestamp();
-            if ((_view.Problem ?? _view.WriteProblem) is { } problem && (_stop is not null || failingFor >= ConnectTimeout))
+            if ((_view.Problem ?? _view.WriteProblem) is { } problem
+                && (_stop is not null || failingFor >= ConnectTimeout || problem.Code == ProblemCode.FullStore))
             {
                 return new(ExitCode.Aborted, null, [problem]);
             }

@@ -138,6 +138,11 @@ internal sealed partial class Leader
             return Replaced();
         }
 
+        if (pause is not null && _view.SinceRenewal > Document.Terms?.Lease)
+        {
+            RequestStop($"its caller hasn't been heard from for {Document.Terms.Lease.Value.TotalSeconds:0} s", interrupted: false);
+        }
+
         // 2. Take their measurements, and tell what has happened.
         if (Document.StartTime is { } startTime && _results.RunTime is null)
         {
@@ -354,7 +359,7 @@ internal sealed partial class Leader
         }
 
         var (report, unstored) = await _results.CompleteAsync(ending with { StoppedBy = last.StoppedBy }, ct);
-        last = last with { Verdict = report.Verdict.ToString().ToLowerInvariant(), ExitCode = report.ExitCode };
+        last = last with { Verdict = report.Verdict.ToString().ToLowerInvariant(), ExitCode = report.ExitCode, EndTime = report.EndTime };
         await LetDronesGoAsync(RunRemains.OfDocument(last, _plan!), ct);
         if (!Leads && last.Terms is { HandsOver: true })
         {

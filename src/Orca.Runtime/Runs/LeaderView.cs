@@ -58,6 +58,9 @@ internal sealed class LeaderView(LeaderOptions options)
 
     public TimeSpan InTouchFor => options.Clock.GetElapsedTime(_inTouchSince);
 
+    /// <summary>How long ago the run's caller renewed its lease. A time without the store, or without a leader, doesn't count.</summary>
+    public TimeSpan SinceRenewal => options.Clock.GetElapsedTime(Math.Max(ChangedAt(RunTerms.RenewalName), _inTouchSince));
+
     /// <summary>Whether the store has lost data so recently that the members may not have restored what they know.</summary>
     public bool HasJustLostData => _restored is { } restored && options.Clock.GetElapsedTime(restored) < RunTimings.Distrust;
 
@@ -270,7 +273,8 @@ internal sealed class LeaderView(LeaderOptions options)
         }
         else
         {
-            return register.Name == "leader" || register.Name.StartsWith(MemberRecord.MovePrefix, StringComparison.Ordinal);
+            return register.Name is "leader" or RunTerms.RenewalName
+                || register.Name.StartsWith(MemberRecord.MovePrefix, StringComparison.Ordinal);
         }
 
         return true;

@@ -26,7 +26,7 @@ internal static class RunDecisions
     };
 
     private static Decision StopBeforeStart(RunStatus run, StopRequest stop) => Abort(
-        run with { Document = run.Document with { StoppedBy = stop.By } }, new($"The run was stopped before it started: {stop.Reason}"));
+        run with { Document = run.Document with { StoppedBy = stop.By } }, new($"The run was stopped before it started{stop.Explain()}"));
 
     private static Decision? LeaveLine(RunStatus run)
     {
@@ -317,7 +317,7 @@ internal static class RunDecisions
         var document = run.Document;
         if (document.Ended is null && run.Stop is { } stop)
         {
-            var end = new EarlyEnd(0, $"The run was stopped: {stop.Reason}", Interrupted: stop.Interrupted) { Limit = stop.Limit };
+            var end = new EarlyEnd(0, $"The run was stopped{stop.Explain()}", Interrupted: stop.Interrupted) { Limit = stop.Limit };
             return new(End(document, run, end) with { StoppedBy = stop.By });
         }
 

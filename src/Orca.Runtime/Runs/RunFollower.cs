@@ -73,10 +73,11 @@ internal sealed class RunFollower : IAsyncDisposable
         RunEnding ending;
         if (_results.RunTime is not { } elapsed)
         {
-            _results.Begin(RunOutline.Start(_options, _plan!, last, last.Announced), start: null);
+            var end = last.EndTime ?? last.Announced;
+            _results.Begin(RunOutline.Start(_options, _plan!, last, end), start: null);
             var code = _view.Stop is null ? ProblemCode.NoQuorum : ProblemCode.None;
             var problem = new Problem(last.Reason ?? "The load never began.") { Code = code };
-            ending = new() { EndTime = last.Announced, RunTime = TimeSpan.Zero, Aborted = problem };
+            ending = new() { EndTime = end, RunTime = TimeSpan.Zero, Aborted = problem };
             ending = ending with { StoppedBy = last.StoppedBy, Interrupted = _view.Stop is { Interrupted: true } };
         }
         else if (await _results.ReadSnapshotsAsync(_view, [.. last.Roster.Select(entry => entry.Member)], ct))

@@ -23,6 +23,7 @@ internal static class RunOutline
             .Select((entry, rank) => Describe(entry, rank) with { Slots = FindSlots(document, entry) })],
         Unreachable = [.. document.Roster.Where(entry => entry is { State: RosterState.Dropped, Check.Failure: not null }).Select(Describe)],
         Shares = document.Locations,
+        Announced = document.Announced,
         StartTime = startTime,
         StartedBy = document.Terms?.StartedBy,
         Team = document.Terms?.Team,

@@ -102,6 +102,18 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
         return (await store.PutAsync(names.Run(run), [request], [], names.LeaderChannel(run), ct)).TryGet(out _, out var problems) ? null : problems[0];
     }
 
+    /// <summary>Tells a run's leader that the run's caller is still there. Returns why it can't, or null.</summary>
+    public async Task<Problem?> RenewAsync(string run, CancellationToken ct)
+    {
+        if (!(await store.ReadAsync(names.Run(run), [RunTerms.RenewalName], ct)).TryGet(out var stored, out var problems))
+        {
+            return problems[0];
+        }
+
+        Register next = new(RunTerms.RenewalName, stored.GetValueOrDefault(RunTerms.RenewalName).Version + 1, "1"u8.ToArray());
+        return (await store.PutAsync(names.Run(run), [next], [], null, ct)).Problems.FirstOrDefault();
+    }
+
     /// <summary>Asks a run's leader to change the load of a scenario. Returns the change once the leader has announced it.</summary>
     public async Task<Outcome<LoadChange>> ChangeLoadAsync(string run, string scenario, string load, string by, TimeProvider clock, CancellationToken ct) =>
         await CheckRunAsync(run, ct) is { } problem ? problem : await new LoadChangeSender(store, names, run, clock).SendAsync(scenario, load, by, ct);

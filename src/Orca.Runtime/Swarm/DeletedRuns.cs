@@ -35,9 +35,9 @@ internal sealed class DeletedRuns(ISwarmStore store, SwarmNames names)
             return problems[0];
         }
 
-        // A later run has the same ID.
+        // Another run has the same ID.
         if (stored.TryGetValue("run", out var register) && SwarmJson.ReadRun(register).TryGet(out var run, out _)
-            && run.Announced > deleted.To)
+            && !deleted.Is(id, run.Announced, run.Announced))
         {
             return null;
         }

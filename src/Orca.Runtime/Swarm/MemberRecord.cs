@@ -259,6 +259,9 @@ internal sealed record StopRequest(string Reason, bool Interrupted = false)
 
     /// <summary>The last request of a program's setup that failed, or null.</summary>
     public SeenRequest? Request { get; init; }
+
+    /// <summary>Returns what follows "The run was stopped". A host puts the user's name before the reason.</summary>
+    public string Explain() => By is not null && Reason.StartsWith($"{By}: ", StringComparison.Ordinal) ? $" by {Reason}" : $": {Reason}";
 }
 
 /// <summary>Asks a run's leader to change the load: the register <c>load/{ID}</c>. A leader of Orca 2.0 takes each <c>request/</c> for a stop.</summary>

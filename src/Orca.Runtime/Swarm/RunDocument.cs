@@ -133,6 +133,9 @@ internal sealed record RunDocument
     /// <summary>The exit code that comes with <see cref="Verdict"/>.</summary>
     public int? ExitCode { get; init; }
 
+    /// <summary>The end in the leader's report, once the run is over.</summary>
+    public DateTimeOffset? EndTime { get; init; }
+
     [JsonIgnore]
     public bool IsOver => Phase is RunPhase.Completed or RunPhase.Aborted;
 

@@ -8,6 +8,9 @@ namespace Orca.Swarm;
 /// <summary>What the host that started a run has set for it. Each later leader keeps to it, unless it's older than Orca 2.7.</summary>
 internal sealed record RunTerms
 {
+    /// <summary>The register in the run's hash that changes whenever the caller renews its <see cref="Lease"/>.</summary>
+    public const string RenewalName = "renewal";
+
     /// <summary>The user who started the run, or null.</summary>
     public string? StartedBy { get; init; }
 
@@ -26,6 +29,9 @@ internal sealed record RunTerms
 
     /// <summary>Whether other hosts adopt the run when it has no leader.</summary>
     public bool HandsOver { get; init; }
+
+    /// <summary>How long the caller may be silent before the leader stops the run, or null if the run needs no caller.</summary>
+    public TimeSpan? Lease { get; init; }
 
     public RunKey? Key { get; init; }
 }

@@ -33,7 +33,9 @@ internal sealed class DashboardCommand : ToolCommand
     public DashboardCommand()
         : base(
             "dashboard",
-            "Shows runs, drones, and earlier reports in a browser, where you also start, change, and stop runs. With --redis, the dashboard takes over each run that loses its leader.",
+            "Shows runs, drones, and earlier reports in a browser, where you also start, change, and stop runs. With --redis, the dashboard takes over each run that loses its leader."
+            + " On loopback, and without a token, Redis, or Elasticsearch, you can also delete runs."
+            + " Elsewhere, set Orca__AllowDelete=true.",
             "orca dashboard",
             "orca dashboard --redis redis.internal:6379",
             "orca dashboard --redis redis.internal:6379 --listen http://0.0.0.0:6722 --host load.internal")
@@ -56,11 +58,11 @@ internal sealed class DashboardCommand : ToolCommand
         }
 
         var address = new Uri(parsed.Get(Listen) ?? DashboardServer.DefaultAddress);
-        var problems = await DashboardServer.RunAsync(address, parsed.Get(BasePath) ?? "/", builder => Configure(builder, parsed), ct).ConfigureAwait(false);
+        var problems = await DashboardServer.RunAsync(address, parsed.Get(BasePath) ?? "/", builder => Configure(builder, parsed, address), ct).ConfigureAwait(false);
         return problems.Count > 0 ? output.Problems(problems) : ExitCode.Passed;
     }
 
-    private static void Configure(IHostApplicationBuilder builder, ParseResult parsed)
+    private static void Configure(IHostApplicationBuilder builder, ParseResult parsed, Uri address)
     {
         var dashboard = builder.AddOrcaDashboard(options =>
         {
@@ -71,12 +73,24 @@ internal sealed class DashboardCommand : ToolCommand
         dashboard.Services.Configure<OrcaOptions>(options => parsed.Apply(options));
         dashboard.Services.AddSingleton<HandlerTranslator>(HandlerReader.Read);
         dashboard.Services.AddSingleton<UrlReader>(url => RequestRun.Read(new(RunSourceKind.Url, url), parsed).TryGet(out var requests, out var problems) ? requests : problems);
-        if (parsed.Has(RunOptions.Redis) || parsed.Has(RunOptions.Tenant) || builder.Configuration.GetSection("Orca:Redis:Endpoints").GetChildren().Any())
+        var settings = builder.Configuration.GetSection("Orca");
+        var hasRedis = parsed.Has(RunOptions.Redis) || parsed.Has(RunOptions.Tenant)
+            || settings.GetSection("Redis:Endpoints").GetChildren().Any();
+        var hasStore = parsed.Has(RunOptions.Elastic) || !string.IsNullOrWhiteSpace(settings["Elasticsearch:Url"]);
+        var hasToken = parsed.Has(Token) || settings["Dashboard:Token"] is not null;
+
+        // Only one person uses it then, and the runs are in that person's folder alone.
+        if (address.IsLoopback && !hasRedis && !hasStore && !hasToken && settings["AllowDelete"] is null)
+        {
+            dashboard.Services.Configure<OrcaOptions>(options => options.AllowDelete = true);
+        }
+
+        if (hasRedis)
         {
             dashboard.UseRedis(redis => CommandHost.Apply(parsed, redis));
         }
 
-        if (parsed.Has(RunOptions.Elastic) || !string.IsNullOrWhiteSpace(builder.Configuration["Orca:Elasticsearch:Url"]))
+        if (hasStore)
         {
             CommandHost.AddElasticsearch(parsed, dashboard);
             return;

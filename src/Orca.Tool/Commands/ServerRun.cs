@@ -10,6 +10,7 @@ using Orca.Outputs.Files;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
+using Orca.Runs;
 using Orca.Tool.Servers;
 
 namespace Orca.Tool.Commands;
@@ -18,10 +19,12 @@ namespace Orca.Tool.Commands;
 internal sealed class ServerRun(ServerClient server, ServerProgress progress, FilesSink files, TimeProvider clock)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RenewalPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FollowTimeout = TimeSpan.FromMinutes(5);
 
     private string? _id;
+    private OwnedLoop? _lease;
     private bool _isStopped;
 
     private string RunPath => $"api/runs/{Uri.EscapeDataString(_id!)}";
@@ -49,7 +52,9 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
         TerminalWriter.Install();
         var isQuiet = parsed.Has(RunOptions.Quiet);
         IRunSink view = Terminal.HasEscapes && !isQuiet ? LiveSink.ForTerminal() : ConsoleSink.ForStandardOutput(isQuiet);
-        var result = await new ServerRun(server, new(view), new(folder), clock).RunAsync(request, ct).ConfigureAwait(false);
+        var run = new ServerRun(server, new(view), new(folder), clock);
+        var result = await run.RunAsync(request, ct).ConfigureAwait(false);
+        await (run._lease?.DisposeAsync() ?? default).ConfigureAwait(false);
         await ((view as LiveSink)?.CloseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         result.WriteProblems();
         return CommandHost.Show(result, parsed, output).ExitCode;
@@ -103,8 +108,19 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
                 ExitCode.BadInput, null, [new($"{server.Address} named no run.") { Advice = "Give --server a dashboard's address." }]);
         }
 
+        _lease = new(RenewAsync);
         await Console.Error.WriteLineAsync(PageNote).ConfigureAwait(false);
         return await FollowAsync(ct).ConfigureAwait(false);
+    }
+
+    // This has a separate loop and a short timeout, so that neither a blocked console nor a frozen replica ends the run.
+    private async Task RenewAsync(CancellationToken ct)
+    {
+        while (true)
+        {
+            await Task.Delay(RenewalPeriod, clock, ct).ConfigureAwait(false);
+            await server.NotifyAsync($"{RunPath}/renew", RenewalPeriod, ct).ConfigureAwait(false);
+        }
     }
 
     // The status is 404 if the run has just ended.
@@ -165,7 +181,7 @@ internal sealed class ServerRun(ServerClient server, ServerProgress progress, Fi
 
     private LoadTestResult Leave(ImmutableArray<Problem> problems)
     {
-        var state = _isStopped ? $"See {Page} for how the run ends." : $"The run wasn't stopped, and its load may continue. See {Page}.";
+        var state = _isStopped ? $"See {Page} for how the run ends." : $"The server stops the run in about a minute. See {Page}.";
         return new(ExitCode.Aborted, null, [.. problems, new(state)]);
     }
 }

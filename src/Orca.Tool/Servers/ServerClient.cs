@@ -87,6 +87,14 @@ internal sealed class ServerClient : IDisposable
         }
     }
 
+    /// <summary>Posts an empty command once, and waits a limited time for its response, which it ignores.</summary>
+    public async Task NotifyAsync(string path, TimeSpan timeout, CancellationToken ct)
+    {
+        using var limit = new CancellationTokenSource(timeout, _clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
+        await ((Task)SendAsync(path, [], either.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     public void Dispose() => _http.Dispose();
 
     private static JsonElement Parse(byte[] body)

@@ -44,6 +44,9 @@ internal static class ServerRequest
             ["set"] = List(options.Set.Select(setting => $"{setting.Key}={setting.Value}")),
             ["tags"] = List(tags.Where(tag => !options.Set.ContainsKey($"tags.{tag.Key}")).Select(tag => $"{tag.Key}={tag.Value}")),
 
+            // A command that is killed can't stop its run.
+            ["lease"] = "1m",
+
             // Makes it safe to send the request again when its response is lost.
             ["key"] = $"{Guid.NewGuid()}",
         };
@@ -54,10 +57,7 @@ internal static class ServerRequest
     {
         if (source.Kind != RunSourceKind.Package)
         {
-            return new("'--server' uploads nothing, so it runs only a package from the server's feeds.")
-            {
-                Advice = "Push the test to such a feed, and name its ID, such as Acme.Shop.LoadTests@1.4.*.",
-            };
+            return RunOptions.ServerNeedsPackage;
         }
 
         var given = parsed.CommandResult.Command.Options.Select(CommandOption.Of).OfType<CommandOption>().Where(parsed.Has);

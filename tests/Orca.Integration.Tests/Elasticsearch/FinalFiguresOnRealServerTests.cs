@@ -32,8 +32,8 @@ public sealed class FinalFiguresOnRealServerTests
         using var archive = await OpenAsync();
         var later = deleted.EndTime.AddDays(2);
 
-        Assert.Null(await archive.DeleteAsync(DeletedRun.Of(deleted.RunId, deleted.StartTime!.Value, deleted.EndTime, later), Token));
-        Assert.Null(await archive.DeleteAsync(DeletedRun.Of(kept.RunId, later, later, later), Token));
+        Assert.Null(await archive.DeleteAsync(DeletedRun.Of(deleted.RunId, null, deleted.StartTime!.Value, deleted.EndTime), Token));
+        Assert.Null(await archive.DeleteAsync(DeletedRun.Of(kept.RunId, null, later, later), Token));
 
         Assert.Equal(before, await StoreServer.GetDocumentsAsync(_swarm));
     }

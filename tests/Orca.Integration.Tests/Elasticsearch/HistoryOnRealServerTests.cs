@@ -44,7 +44,7 @@ public sealed class HistoryOnRealServerTests(Chromium browser) : DashboardSettin
         await Expect(page.Locator("#stored")).ToContainTextAsync(NightlyRuns.GetCommit(NightlyRuns.FirstSlow));
         await AssertAccessibleAsync(page, "stored");
         await page.ClickAsync("text=Show the test's history");
-        await Expect(page.Locator("#runs th a").Last).ToHaveAttributeAsync("href", "/reports/night-1");
+        await Expect(page.Locator("#runs th a").Last).ToHaveAttributeAsync("href", "/runs/night-1");
         Assert.Empty(browser.Complaints);
     }
 

@@ -117,6 +117,7 @@ const listen = () => {
     if (news.isOver) source.close();
     feed.isOver ||= news.isOver;
     feed.heard = performance.now();
+    document.body.classList.remove('silent');
     feed.showing = feed.showing.then(() => showNews(news, lastEventId, source, scope)).catch(reportError);
   };
 };
@@ -142,6 +143,7 @@ const checkSilence = async () => {
   if (isRefused || beginsToAsk) listen();
   if (one('.verdict').textContent !== 'no news') one('.verdict').textContent = 'no news';
   one('#overview').className = 'lead aborted';
+  document.body.classList.add('silent');
   one('h1').textContent = `No news since ${clock(view.scope?.to.at(-1) ?? 0)}. ${isRefused ? 'Reload the page to see why.' : 'This page keeps trying.'}`;
   nameTab('no news · Orca', 'quiet');
 };

@@ -27,7 +27,7 @@ const showTicked = () => {
   for (const box of one('#past').querySelectorAll('input')) box.checked = home.ticked.has(box.value);
   one('#tray').hidden = size === 0;
   one('#tray a').hidden = size < 2;
-  one('#tray a').setAttribute('href', `${ROOT}compare?${new URLSearchParams([...home.ticked].map(folder => ['run', folder]))}`);
+  one('#tray a').setAttribute('href', `${ROOT}compare?${new URLSearchParams([...home.ticked].map(run => ['run', run]))}`);
   const text = size < 2 ? 'Tick another run to compare them.' : `${size} runs ticked`;
   if (one('#tray span').textContent !== text) one('#tray span').textContent = text;
 };
@@ -35,7 +35,8 @@ const showTicked = () => {
 const refreshHome = async () => {
   if (home.isSignedOut) return;
   const number = ++home.asked;
-  const response = await fetch(`${ROOT}overview?${home.query}`, { signal: AbortSignal.timeout(10000), redirect: 'manual' }).catch(() => null);
+  const query = new URLSearchParams([...home.query, ...[...home.ticked].map(run => ['ticked', run])]);
+  const response = await fetch(`${ROOT}overview?${query}`, { signal: AbortSignal.timeout(10000), redirect: 'manual' }).catch(() => null);
   const html = response?.ok ? await response.text().catch(() => null) : null;
   if (number !== home.asked) return;
   if (html === null) {
@@ -45,6 +46,7 @@ const refreshHome = async () => {
     return;
   }
   const fresh = parse(html);
+  for (const gone of fresh.querySelectorAll('.gone')) home.ticked.delete(gone.getAttribute('value') ?? '');
   prepareTables(fresh);
   useLocalTimes(fresh);
   morph(one('main'), fresh);

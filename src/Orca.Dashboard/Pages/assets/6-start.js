@@ -1,5 +1,12 @@
 // The form that starts a run. Its button is never disabled: it leads to the first wrong field.
-const starting = { asked: 0, isBusy: false, built: '' };
+const starting = {
+  asked: 0,
+  built: '',
+  /** @type {object | null} Stands for the start that is on its way. It is withdrawn once the dialog was closed. */
+  attempt: null,
+  /** @type {string[]} The parameters that an earlier run had, and whose values its report lacks. */
+  missing: [],
+};
 
 /** @type {(field: HTMLInputElement | HTMLTextAreaElement) => string[]} */
 const readLines = field => field.value.split(/\r?\n/).filter(text => text.trim());
@@ -15,9 +22,13 @@ const parameterFields = () => [...one('#start-fields').querySelectorAll('input')
 /** @type {(parameters: Parameter[]) => void} Gives each parameter of the plan a field. What the user has typed there stays. */
 const offerParameters = parameters => {
   const typed = readTypedParameters().map(pair => pair.split('=')[0]), fresh = element('span');
-  for (const { name, value, isSecret } of parameters.filter(parameter => !typed.includes(parameter.name))) {
+  /** @type {Parameter[]} */
+  const missing = starting.missing.map(name => ({ name, isSecret: true }));
+  const all = [...missing, ...parameters.filter(({ name }) => !starting.missing.includes(name))];
+  for (const { name, value, isSecret } of all.filter(parameter => !typed.includes(parameter.name))) {
     const id = `start-parameter-${encodeURIComponent(name)}`;
-    const kind = isSecret ? { type: 'password', autocomplete: 'new-password', placeholder: 'secret, as planned' } : { placeholder: value };
+    const hint = starting.missing.includes(name) ? { placeholder: 'enter it again', required: '' } : { placeholder: 'secret, as planned' };
+    const kind = isSecret ? { type: 'password', autocomplete: 'new-password', ...hint } : { placeholder: value ?? 'as in the file' };
     const label = Object.assign(element('label', { for: id, 'data-key': id }), { textContent: name });
     fresh.append(label, element('input', { id, 'data-name': name, ...kind }), element('output', { id: `${id}-note` }));
   }
@@ -48,7 +59,10 @@ const showCheck = ({ problems = [], warnings = [], notes = [], choices = {}, pre
       .find(([, text]) => text) ?? ['', ''];
     tell(`start-${field}`, texts, tone);
   }
+  if (document.querySelector('#start-more [aria-invalid="true"]')) one('#start-more').toggleAttribute('open', true);
   const { file: files, ...lists } = choices;
+  // Only the check of an empty form finds all packages of a team.
+  if (input('start-package').value && one('#start-package-choices').firstChild) delete lists.package;
   for (const [field, values] of Object.entries(lists)) {
     one(`#start-${field}-choices`).replaceChildren(...values.map(value => new Option(value)));
   }
@@ -71,19 +85,31 @@ on('click', '[data-opens="start"]', button => {
   for (const [field, value] of Object.entries(JSON.parse(button.value || '{}'))) input(`start-${field}`).value = value;
   Object.assign(one('#start-lacks'), { textContent: button.dataset.lacks ?? '', hidden: !button.dataset.lacks });
   one('#start-more').toggleAttribute('open', moreFields().some(field => field.value));
+  starting.attempt = null;
+  starting.missing = JSON.parse(button.dataset.asks ?? '[]');
+  if (button.value) offerParameters([]);
   checkStartForm();
 });
 // A value for one test, such as a password, must not go to another.
-on('change', '#start-package, #start-file', () => offerParameters([]));
+on('change', '#start-package, #start-file', () => {
+  starting.missing = [];
+  offerParameters([]);
+});
 on('change', '#start form', checkStartForm);
 on('submit', '#start form', async (_, event) => {
   event.preventDefault();
-  if (starting.isBusy) return;
-  starting.isBusy = true;
+  if (starting.attempt) return;
+  const attempt = starting.attempt = {}, form = readStartForm();
+  const isWithdrawn = () => starting.attempt !== attempt || !dialog('start').open;
   starting.asked++;
   tell('start-form', 'Starting the run…');
-  const answer = await send('runs', readStartForm());
-  starting.isBusy = false;
+
+  // The check builds and fetches, which takes long, and starts nothing.
+  await send('check', form);
+  if (isWithdrawn()) return;
+  const answer = await send('runs', form);
+  if (isWithdrawn()) return answer.run && send(`runs/${answer.run}/stop`, { reason: 'its start was canceled' });
+  starting.attempt = null;
   if (answer.run) {
     dialog('start').close();
     return location.assign(`${ROOT}runs/${answer.run}`);

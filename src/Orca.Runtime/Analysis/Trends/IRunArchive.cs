@@ -7,7 +7,7 @@ internal interface IRunArchive
     /// <summary>Lists all finished runs. Calls must not overlap.</summary>
     Task<ArchivedRuns> ListAsync(CancellationToken ct);
 
-    /// <summary>Reads the figures of some runs, by their ID. Thread-safe.</summary>
+    /// <summary>Reads the figures of the runs with some IDs, and returns them by <see cref="RunSummary.Identity"/>. Thread-safe.</summary>
     Task<Outcome<Dictionary<string, List<FinalFigures>>>> ReadAsync(IReadOnlyCollection<string> runIds, CancellationToken ct);
 
     /// <summary>Deletes a run's documents, also those that this host hasn't sent. Returns why it can't, or null. Thread-safe.</summary>

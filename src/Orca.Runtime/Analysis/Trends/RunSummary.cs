@@ -14,6 +14,17 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
 
     private const int LongestSetting = 120;
 
+    /// <inheritdoc cref="RunReport.Announced"/>
+    public DateTimeOffset? Announced { get; init; }
+
+    /// <summary>Gets when the run ended. A store keeps that beside the summary.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? EndTime { get; init; }
+
+    /// <inheritdoc cref="RunIdentity.Of"/>
+    [JsonIgnore]
+    public string Identity => RunIdentity.Of(Id, Announced);
+
     public string Sentence { get; init; } = "";
 
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
@@ -63,6 +74,8 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
         var settings = PlanFingerprint.ListLines(report.Plan);
         return new(report.RunId, report.Name, report.StartTime ?? report.EndTime, report.Verdict)
         {
+            Announced = report.Announced,
+            EndTime = report.EndTime,
             Sentence = report.Sentence.Text,
             Tags = report.Tags,
             StartedBy = report.StartedBy,

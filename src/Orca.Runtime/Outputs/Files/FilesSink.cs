@@ -116,6 +116,9 @@ public sealed class FilesSink(string folder) : IRunSink
         return outcome;
     }
 
+    /// <summary>Shows other processes that this one no longer writes the run, also if the run has no end here.</summary>
+    internal void Unlock() => _unfinished?.Dispose();
+
     private static bool IsOfFile(Exception error) => error is IOException or UnauthorizedAccessException;
 
     private async Task CompleteAsync(RunReport report, string runFolder, CancellationToken ct)

@@ -15,7 +15,7 @@ internal static partial class ReportRemoval
     [
         .. Reports, .. IntervalCsv.All.Select(csv => csv.Name),
         ReportFiles.PageName, ReportFiles.SummaryName, ReportFiles.JUnitName, StoredPage.Name, UnfinishedReport.IntervalsName,
-        ReportFiles.ServiceLogName,
+        UnfinishedReport.LockName, ReportFiles.ServiceLogName,
     ];
 
     private static readonly string[] Endings = [".response.hlog", ".service.hlog", ".steps.hlog", SpeedscopeFile.Extension];

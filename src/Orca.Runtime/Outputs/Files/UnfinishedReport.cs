@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Win32.SafeHandles;
 using Orca.Results;
 using Orca.Results.Merging;
 
@@ -6,13 +7,35 @@ namespace Orca.Outputs.Files;
 
 /// <summary>Keeps the report so far in a run's folder, for the case that its process is killed.</summary>
 /// <remarks>Writing all intervals every few seconds would cost too much, so they are appended to a second file, one on each line.</remarks>
-internal sealed class UnfinishedReport(string folder)
+internal sealed class UnfinishedReport(string folder) : IDisposable
 {
     public const string Name = "unfinished.json";
 
     public const string IntervalsName = "unfinished.ndjson";
 
+    /// <summary>The file that the run's process keeps locked. The system unlocks it if that process is killed.</summary>
+    public const string LockName = "unfinished.lock";
+
     private readonly List<RunInterval> _unwritten = [];
+    private SafeFileHandle? _lock;
+
+    /// <summary>Returns whether a process still writes the report in a folder, or null if the folder doesn't tell.</summary>
+    public static bool? IsBeingWritten(string folder)
+    {
+        try
+        {
+            File.OpenHandle(Path.Combine(folder, LockName), FileMode.Open, FileAccess.Read, FileShare.ReadWrite).Dispose();
+            return false;
+        }
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+        catch (IOException)
+        {
+            return true;
+        }
+    }
 
     /// <summary>Adds the latest intervals to a report that was read from <see cref="Name"/>.</summary>
     public static async Task<RunReport> AddIntervalsAsync(RunReport report, string folder, CancellationToken ct)
@@ -51,6 +74,7 @@ internal sealed class UnfinishedReport(string folder)
             return;
         }
 
+        _lock ??= File.OpenHandle(Path.Combine(folder, LockName), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         using var lines = new MemoryStream();
         foreach (var unwritten in _unwritten)
         {
@@ -68,5 +92,9 @@ internal sealed class UnfinishedReport(string folder)
     {
         File.Delete(Path.Combine(folder, Name));
         File.Delete(Path.Combine(folder, IntervalsName));
+        Dispose();
+        File.Delete(Path.Combine(folder, LockName));
     }
+
+    public void Dispose() => _lock?.Dispose();
 }

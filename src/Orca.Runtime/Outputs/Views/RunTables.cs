@@ -156,7 +156,9 @@ internal static class RunTables
 
             foreach (var error in step.Http?.Failures ?? [])
             {
-                yield return ($"requests of {scenario.Name} / {step.Name}", step.Http!.Requests, error, ShownIn.Page);
+                // A URL and a .http file have one scenario, whose name is 'requests'.
+                var owner = scenario.Name == "requests" ? step.Name : $"{scenario.Name} / {step.Name}";
+                yield return ($"requests of {owner}", step.Http!.Requests, error, ShownIn.Page);
             }
         }
     }

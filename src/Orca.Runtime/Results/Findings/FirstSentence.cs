@@ -142,6 +142,11 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
     private (string Text, Advice? Advice) Summarize()
     {
         var (work, rate) = (run.Judged.Swarm, Rate(run.Judged.GetRate(JudgedWork.SwarmName)));
+        if (run.Changes.Any(change => change.IsByHand))
+        {
+            rate = $"an average of {rate}";
+        }
+
         if (_thresholds.Where(result => result is { Margin: not null, Value: not null }).MinBy(result => result.Margin) is { } closest)
         {
             var value = Figures.Value(closest);

@@ -45,6 +45,7 @@ internal static class ReportBuilder
             Reasons = reasons,
             Remarks = [.. findings.Where(finding => !finding.IsReason).Select(finding => finding.ToReason())],
             Notes = [.. notes.Select(note => note.Describe()), .. run.Series.Limit.Notes],
+            Announced = run.Started.Announced,
             StartTime = ending.Started ? run.Started.StartTime : null,
             EndTime = ending.EndTime,
             RunTime = ending.RunTime,
@@ -96,6 +97,7 @@ internal static class ReportBuilder
         Drones = report.Places,
         Processors = report.Drones.Where(drone => drone.Replaces is null).Sum(drone => drone.Processors),
         Requests = plan.Parameters.GetValueOrDefault(PlanFingerprint.ContentsParameter)?.Text,
+        Endpoint = plan.Kind == TestKind.Url ? report.Scenarios[0].Measured.Steps.FirstOrDefault()?.Name : null,
     };
 
     private static JsonElement BuildPlan(RunPlan plan) => Parse(PlanFile.WriteRedacted(plan));

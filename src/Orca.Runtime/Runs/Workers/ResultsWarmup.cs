@@ -34,7 +34,8 @@ internal static class ResultsWarmup
         try
         {
             await new HdrLogs(folder, report.Scenarios.Select(scenario => scenario.Name), report.EndTime).AppendAsync(interval, CancellationToken.None);
-            await new UnfinishedReport(folder).AddAsync(interval with { Detail = interval.Detail! with { ReportSoFar = report } }, CancellationToken.None);
+            using var unfinished = new UnfinishedReport(folder);
+            await unfinished.AddAsync(interval with { Detail = interval.Detail! with { ReportSoFar = report } }, CancellationToken.None);
             await Task.WhenAll(IntervalCsv.All.Select(csv => csv.AppendAsync([interval], folder, CancellationToken.None)));
         }
         finally
