@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Authentication;
 using Orca.Hosting;
 using WebHost;
 
@@ -8,7 +7,7 @@ builder.WebHost.UseUrls(address.OriginalString);
 
 var teams = new Teams(builder.Configuration.GetSection("Teams").Get<Dictionary<string, Team>>() ?? [], address);
 builder.Services.AddSingleton(teams).AddAuthorization().AddHostedService<NightlyRun>();
-builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, SampleLogin>(SampleLogin.Name, null);
+SampleLogin.AddTo(builder);
 
 // The sample's package keeps its version when you edit the test, so it must not stay in a cache.
 var cache = Directory.CreateTempSubdirectory("orca-sample-");

@@ -45,7 +45,9 @@ public static class RunEndpoints
         try
         {
             var stopped = await runner.StopAsync(id, user, "no longer needed", ct);
-            return stopped.Problems is [var problem, ..] ? Results.Problem(problem.What, statusCode: 409) : Results.Accepted();
+            return stopped.Problems is [var problem, ..]
+                ? Results.Problem(problem.What, statusCode: problem.IsTemporary ? 503 : 409)
+                : Results.Accepted();
         }
         catch (UnauthorizedAccessException e)
         {

@@ -1,5 +1,7 @@
 using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 
 namespace WebHost;
@@ -10,11 +12,31 @@ public sealed class SampleLogin(Teams teams, IOptionsMonitor<AuthenticationSchem
 {
     public const string Name = "sample-login";
 
+    /// <summary>Adds this login. If the configuration names a provider of OpenID Connect, people sign in there instead.</summary>
+    public static void AddTo(WebApplicationBuilder builder)
+    {
+        if (!builder.Configuration.GetSection("Authentication:Schemes:OpenIdConnect").Exists())
+        {
+            builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, SampleLogin>(Name, null);
+            return;
+        }
+
+        builder.Services.AddAuthentication("either")
+            .AddScheme<AuthenticationSchemeOptions, SampleLogin>(Name, null)
+            .AddCookie(cookie => cookie.ForwardChallenge = "OpenIdConnect")
+            .AddOpenIdConnect(login => (login.SignInScheme, login.ResponseType) = ("Cookies", "code"))
+            .AddPolicyScheme("either", null, either => either.ForwardDefaultSelector =
+                http => http.Request.Headers.Authorization.Count > 0 ? Name : "Cookies");
+    }
+
     public static async Task SignInAsync(HttpContext context)
     {
         var form = await context.Request.ReadFormAsync();
-        context.Response.Cookies.Append(Name, $"{form["token"]}", new() { HttpOnly = true, SameSite = SameSiteMode.Strict });
-        context.Response.Redirect("/load/");
+
+        // With Strict, a link on another site would arrive without the cookie.
+        context.Response.Cookies.Append(Name, $"{form["token"]}", new() { HttpOnly = true, SameSite = SameSiteMode.Lax });
+        var wanted = $"{context.Request.Query["returnUrl"]}";
+        context.Response.Redirect(RedirectHttpResult.IsLocalUrl(wanted) ? wanted : "/load/");
     }
 
     protected override Task<AuthenticateResult> HandleAuthenticateAsync()
@@ -28,6 +50,7 @@ public sealed class SampleLogin(Teams teams, IOptionsMonitor<AuthenticationSchem
     protected override Task HandleChallengeAsync(AuthenticationProperties properties)
     {
         var isBrowser = $"{Request.Headers.Accept}".Contains("text/html", StringComparison.Ordinal);
-        return (isBrowser ? Results.Redirect("/") : Results.Unauthorized()).ExecuteAsync(Context);
+        var signIn = $"/?returnUrl={Uri.EscapeDataString(Request.GetEncodedPathAndQuery())}";
+        return (isBrowser ? Results.Redirect(signIn) : Results.Unauthorized()).ExecuteAsync(Context);
     }
 }

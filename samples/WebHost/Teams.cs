@@ -14,24 +14,29 @@ public sealed class Teams(IReadOnlyDictionary<string, Team> all, Uri application
 
     public Uri TargetOf(ClaimsPrincipal user) => TargetOf(Of(user).First());
 
-    /// <summary>Lets users control the runs of their team's packages against its target, within its quota.</summary>
+    /// <summary>Lets users run their team's packages against its target. All of a team's runs share its quota.</summary>
     public bool Allow(OrcaAccessRequest request)
     {
-        var (name, team) = all.FirstOrDefault(team => request.User.IsInRole(team.Key) && Owns(team.Value, request.Plan));
-        if (team is null)
+        // A run stays its team's, also after the team's target has moved.
+        if (request is { Action: OrcaAction.Stop or OrcaAction.Delete, Team: { } owner })
         {
-            return false;
+            return request.User.IsInRole(owner) || request.Refuse("The run is another team's.");
         }
 
-        request.Team = name;
+        var (name, team) = all.FirstOrDefault(team => request.User.IsInRole(team.Key) && Owns(team.Value, request.Plan));
+        if (team is null || (request.Team ??= name) != name)
+        {
+            return request.Refuse("A team may run only its own packages against its own target.");
+        }
+
         if (request.Secrets.Any(secret => !secret.StartsWith($"{name}-", StringComparison.Ordinal)))
         {
             return request.Refuse($"The secrets of {name} begin with '{name}-'.");
         }
 
-        var isWithinQuota = request.HighestRate <= team.MaxRate && request.HighestUsers <= team.MaxUsers;
-        return isWithinQuota || request.Action is OrcaAction.Stop or OrcaAction.Delete
-            || request.Refuse($"{name} may have {team.MaxRate}/s and {team.MaxUsers} users.");
+        var advice = request.HighestRate == decimal.MaxValue ? " Users without a pace have no limit, so give them one." : "";
+        return (request.TeamRate <= team.MaxRate && request.TeamUsers <= team.MaxUsers)
+            || request.Refuse($"{name} may have {team.MaxRate}/s and {team.MaxUsers} users in all its runs together.{advice}");
     }
 
     private bool Owns(Team team, RunPlan plan) => plan is { Target: { } target, Package: { } package }
@@ -46,7 +51,7 @@ public sealed class Teams(IReadOnlyDictionary<string, Team> all, Uri application
 /// <param name="Target">The address of its system, which can be relative to this application.</param>
 /// <param name="Packages">How the IDs of its packages begin.</param>
 /// <param name="Nightly">The package that runs each night, if any.</param>
-/// <param name="MaxRate">The highest rate of one of its runs.</param>
-/// <param name="MaxUsers">The most users of one of its runs.</param>
+/// <param name="MaxRate">The highest rate of all its runs together.</param>
+/// <param name="MaxUsers">The most users of all its runs together.</param>
 public sealed record Team(
     string Token, string Target, string Packages = "", string? Nightly = null, int MaxRate = 500, int MaxUsers = 100);

@@ -33,6 +33,24 @@ public sealed class ServiceTests
         Assert.Equal(isAllowed, TwoTeams.Allow(new(Ada, OrcaAction.Start, plan)));
     }
 
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(10, false)]
+    [InlineData(0, false)]
+    public void Allow_TenUsers_NeedAPaceWithinTheRate(int milliseconds, bool isAllowed)
+    {
+        Scenario users = new() { Name = "buy", Test = "buy", Load = [Load.Users(10).For(minutes: 1)] };
+        var plan = PlanFor("https://shop.test/") with { Scenarios = [users with { Pace = TimeSpan.FromMilliseconds(milliseconds) }] };
+
+        Assert.Equal(isAllowed, TwoTeams.Allow(new(Ada, OrcaAction.Start, plan)));
+    }
+
+    [Theory]
+    [InlineData("shop", true)]
+    [InlineData("search", false)]
+    public void Allow_DeletingARunOfAFormerTarget_GoesByItsTeam(string team, bool isAllowed) =>
+        Assert.Equal(isAllowed, TwoTeams.Allow(new(Ada, OrcaAction.Delete, PlanFor("https://old.test/")) { Team = team }));
+
     [Fact]
     public async Task Start_RunnerIsFull_Answers503()
     {
@@ -66,6 +84,9 @@ public sealed class ServiceTests
         string[] keys = ["nightly-shop-1970-01-01", "nightly-shop-1970-01-01", "nightly-shop-1970-01-02"];
         Assert.Equal(keys, runner.Requests.Select(request => request.Key));
     }
+
+    private static RunPlan PlanFor(string target) =>
+        new() { Name = "any", Scenarios = [], Package = new("Acme.Shop.LoadTests", "1.0.0"), Target = new(target) };
 
     private sealed class FakeRunner : IOrcaRunner
     {
