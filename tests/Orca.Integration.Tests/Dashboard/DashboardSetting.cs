@@ -67,11 +67,33 @@ public abstract class DashboardSetting : IAsyncLifetime
         .Source("""public sealed class VisitLoadTest : ILoadTest { public async ValueTask RunAsync(VirtualUser user, CancellationToken ct) => await user.Http.GetStringAsync("/", ct); }""")
         .File("orca.json", $$"""{ {{more}} "target": "{{Target}}", "limits": { "lateness": "10s" }, "scenarios": { {{scenarios}} } }"""));
 
-    private protected RunningOrca Start(params string[] arguments)
+    private protected RunningOrca Start(params string[] arguments) =>
+        StartProgram(["dotnet", RunningOrca.Built, .. arguments, "--feed", Shop.Feed, "--cache", Shop.Cache]);
+
+    private protected RunningOrca StartProgram(string[] command)
     {
-        var orca = new RunningOrca(Shop.Folder, ["dotnet", RunningOrca.Built, .. arguments, "--feed", Shop.Feed, "--cache", Shop.Cache]);
+        var orca = new RunningOrca(Shop.Folder, command);
         _started.Push(orca);
         return orca;
+    }
+
+    /// <summary>Starts <c>orca dashboard</c>, and opens its home page.</summary>
+    private protected async Task<(IPage Page, RunningOrca Orca)> OpenDashboardAsync(Chromium browser, params string[] options)
+    {
+        var orca = Start(["dashboard", "--listen", "http://127.0.0.1:0", .. options]);
+        var page = await browser.NewPageAsync();
+        await page.GotoAsync(await orca.GetAddressAsync());
+        return (page, orca);
+    }
+
+    /// <summary>Opens the form, and fills its fields by their names.</summary>
+    protected static async Task FillFormAsync(IPage page, params (string Field, string Value)[] fields)
+    {
+        await page.ClickAsync("text=Start a run");
+        foreach (var (field, value) in fields)
+        {
+            await (field == "file" ? page.SelectOptionAsync("#start-file", value) : page.FillAsync($"#start-{field}", value));
+        }
     }
 
     /// <summary>Starts redis-server and three drones, and returns the server's address.</summary>

@@ -135,11 +135,5 @@ public sealed class HomePageTests(Chromium browser) : DashboardSetting, IClassFi
         Assert.Contains(words, Assert.Single(orca.Output.Trim().Split('\n')), StringComparison.Ordinal);
     }
 
-    private async Task<IPage> OpenAsync(params string[] options)
-    {
-        var orca = Start(["dashboard", "--listen", "http://127.0.0.1:0", .. options]);
-        var page = await browser.NewPageAsync();
-        await page.GotoAsync(await orca.GetAddressAsync());
-        return page;
-    }
+    private async Task<IPage> OpenAsync(params string[] options) => (await OpenDashboardAsync(browser, options)).Page;
 }

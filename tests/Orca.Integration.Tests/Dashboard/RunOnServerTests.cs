@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Orca.Results;
@@ -131,6 +132,56 @@ public sealed class RunOnServerTests : DashboardSetting
         Assert.NotNull(response.Headers.RetryAfter);
     }
 
+    [Fact]
+    public async Task StopAndLoad_RedisIsAway_AskToRepeat()
+    {
+        var ct = TestContext.Current.CancellationToken;
+        Publish(""" "visit": { "load": [ { "rate": 5, "for": "9m" } ] } """, """ "joinTimeout": "9m", """);
+        await using var redis = await RedisServer.StartAsync();
+        await Start(["dashboard", "--redis", redis.Endpoint, "--listen", _address, "--token", Token]).GetAddressAsync();
+        using var http = new HttpClient { BaseAddress = new(_address), DefaultRequestHeaders = { Authorization = new("Bearer", Token) } };
+        using var started = await http.PostAsJsonAsync("api/runs", new { Package }, ct);
+        var run = JsonNode.Parse(await started.Content.ReadAsStringAsync(ct))!["run"];
+        await redis.KillAsync();
+
+        using var stop = await http.PostAsJsonAsync($"api/runs/{run}/stop", new { Reason = "enough" }, ct);
+        using var load = await http.PostAsJsonAsync($"api/runs/{run}/load", new { Load = "1/s" }, ct);
+
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.ServiceUnavailable), (stop.StatusCode, load.StatusCode));
+        Assert.NotNull(stop.Headers.RetryAfter);
+    }
+
+    // The command that stays has started first, and asks a replica that doesn't lead its run any more.
+    [Fact]
+    [Trait("Duration", "Long")]
+    public async Task Run_CommandIsKilled_IsStoppedByTheServerWhileAnothersContinues()
+    {
+        Publish(""" "visit": { "load": [ { "rate": 5, "for": "9m" } ] } """, """ "quorum": 1, """);
+        var redis = await StartSwarmAsync();
+        await using var first = StartService(redis, "first");
+        await first.GetAddressAsync();
+        await using var staying = Run();
+        await UntilAsync(staying, "drop+miss");
+        await using var second = StartService(redis, "second", "http://127.0.0.1:0");
+        await second.GetAddressAsync();
+        await first.KillAsync();
+        await UntilLeadsAsync("second");
+        await using var restarted = StartService(redis, "restarted");
+        await using var killed = Run();
+        await UntilAsync(killed, "drop+miss");
+
+        await killed.KillAsync();
+        var reports = new DirectoryInfo(Path.Combine(Shop.Folder, "restarted"));
+        while (!reports.Exists || !reports.EnumerateFiles("report.html", SearchOption.AllDirectories).Any())
+        {
+            await Task.Delay(500, TestContext.Current.CancellationToken);
+        }
+
+        Assert.Equal("The run was stopped: its caller hasn't been heard from for 60 s.", ReadOnlyReport("restarted").Sentence.Text);
+        Signals.Send(staying.Id, Interrupt);
+        await AssertExitsAsync(staying, ExitCode.Interrupted);
+    }
+
     private static async Task AssertExitsAsync(RunningOrca orca, int expected)
     {
         var code = await orca.ExitAsync();
@@ -155,8 +206,8 @@ public sealed class RunOnServerTests : DashboardSetting
         return orca.Output;
     }
 
-    private RunningOrca StartService(string redis, string folder) => new(Shop.Folder, [
-        "env", "Orca__HandOverRuns=true", "dotnet", RunningOrca.Built, "dashboard", "--redis", redis, "--listen", _address,
+    private RunningOrca StartService(string redis, string folder, string? address = null) => new(Shop.Folder, [
+        "env", "Orca__HandOverRuns=true", "dotnet", RunningOrca.Built, "dashboard", "--redis", redis, "--listen", address ?? _address,
         "--token", Token, "--feed", Shop.Feed, "--cache", Shop.Cache, "--out", folder]);
 
     // Only a leader writes a run's folder during the run.

@@ -13,7 +13,7 @@ using Orca.Tests.Tool;
 namespace Orca.Tests.Swarm;
 
 /// <summary>Runners that share a swarm, each with a separate folder of reports. The target's log is the witness.</summary>
-public sealed class ReplicaTests : IAsyncLifetime
+public sealed partial class ReplicaTests : IAsyncLifetime
 {
     private const string Package = "Acme.Shop";
 
