@@ -138,10 +138,7 @@ internal sealed partial class Leader
             return Replaced();
         }
 
-        if (pause is not null && _view.SinceRenewal > Document.Terms?.Lease)
-        {
-            RequestStop($"its caller hasn't been heard from for {Document.Terms.Lease.Value.TotalSeconds:0} s", interrupted: false);
-        }
+        StopIfLeaseHasEnded();
 
         // 2. Take their measurements, and tell what has happened.
         if (Document.StartTime is { } startTime && _results.RunTime is null)
@@ -183,6 +180,15 @@ internal sealed partial class Leader
         }
 
         return await DecideAsync(ct);
+    }
+
+    // While the store is away, the caller can't renew its lease.
+    private void StopIfLeaseHasEnded()
+    {
+        if (_view.Problem is null && Document.Terms?.Lease is { } lease && _view.SinceRenewal > lease)
+        {
+            RequestStop($"its caller hasn't been heard from for {lease.TotalSeconds:0} s", interrupted: false);
+        }
     }
 
     private async Task<RunResult?> DecideAsync(CancellationToken ct)
