@@ -62,6 +62,7 @@ internal sealed class RunLauncher(
         IRunSink? diagnosis = null;
         LoadTestResult? result = null;
         var written = new WrittenFiles();
+        FilesSink? files = null;
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }
@@ -73,6 +74,7 @@ internal sealed class RunLauncher(
 
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
             var leading = CreateOptions(run, order, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
+            files = leading.Sinks.OfType<FilesSink>().FirstOrDefault();
             PreparedRun? prepared = null;
             LocalRun local = new(tests?.Tests, order.Isolation, order.Console, () => prepared is { NeedsProcess: true })
             {
@@ -125,6 +127,7 @@ internal sealed class RunLauncher(
         }
         finally
         {
+            files?.Unlock();
             await ended.CancelAsync().ConfigureAwait(false);
             await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             ShowFiles(written.MoveTo(result?.Folder, result?.Report?.Drones.Length ?? 1), run, order);

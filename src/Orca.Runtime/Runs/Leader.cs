@@ -138,6 +138,8 @@ internal sealed partial class Leader
             return Replaced();
         }
 
+        StopIfLeaseHasEnded();
+
         // 2. Take their measurements, and tell what has happened.
         if (Document.StartTime is { } startTime && _results.RunTime is null)
         {
@@ -178,6 +180,15 @@ internal sealed partial class Leader
         }
 
         return await DecideAsync(ct);
+    }
+
+    // While the store is away, the caller can't renew its lease.
+    private void StopIfLeaseHasEnded()
+    {
+        if (_view.Problem is null && Document.Terms?.Lease is { } lease && _view.SinceRenewal > lease)
+        {
+            RequestStop($"its caller hasn't been heard from for {lease.TotalSeconds:0} s", interrupted: false);
+        }
     }
 
     private async Task<RunResult?> DecideAsync(CancellationToken ct)
@@ -354,7 +365,7 @@ internal sealed partial class Leader
         }
 
         var (report, unstored) = await _results.CompleteAsync(ending with { StoppedBy = last.StoppedBy }, ct);
-        last = last with { Verdict = report.Verdict.ToString().ToLowerInvariant(), ExitCode = report.ExitCode };
+        last = last with { Verdict = report.Verdict.ToString().ToLowerInvariant(), ExitCode = report.ExitCode, EndTime = report.EndTime };
         await LetDronesGoAsync(RunRemains.OfDocument(last, _plan!), ct);
         if (!Leads && last.Terms is { HandsOver: true })
         {
