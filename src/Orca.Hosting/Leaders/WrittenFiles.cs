@@ -8,8 +8,6 @@ namespace Orca.Hosting.Leaders;
 /// <summary>Collects what a test has written on the drones of this process, and puts it beside the report. Thread-safe.</summary>
 internal sealed class WrittenFiles
 {
-    private const string FolderName = "files";
-
     private readonly ConcurrentQueue<(string Drone, string Folder)> _written = [];
 
     public void Add(string drone, string folder) => _written.Enqueue((drone, folder));
@@ -21,7 +19,7 @@ internal sealed class WrittenFiles
     [
         .. from written in _written
            let subfolder = drones > 1 ? ReportFiles.Slug(written.Drone) : ""
-           select report is null ? written.Folder : Move(written.Folder, Path.Combine(report, FolderName, subfolder)),
+           select report is null ? written.Folder : Move(written.Folder, Path.Combine(report, ReportFiles.TestFilesName, subfolder)),
     ];
 
     // One file at a time, because a folder can't move to another volume.

@@ -20,6 +20,9 @@ internal static class ReportFiles
 
     public const string ServiceLogName = "service.log";
 
+    /// <summary>The subfolder with the files that the test has written.</summary>
+    public const string TestFilesName = "files";
+
     private const int MostTries = 1000;
 
     /// <summary>Writes <c>report.json</c> to the run's folder below <paramref name="root"/>, and returns the report with this folder.</summary>

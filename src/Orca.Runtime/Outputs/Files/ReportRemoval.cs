@@ -3,7 +3,7 @@ using Orca.Outputs.Files.Page;
 
 namespace Orca.Outputs.Files;
 
-/// <summary>Removes the files that Orca has written into a run's folder.</summary>
+/// <summary>Removes the files that Orca and the test have written into a run's folder.</summary>
 internal static partial class ReportRemoval
 {
     private static readonly EnumerationOptions WithoutLinks = new() { AttributesToSkip = FileAttributes.ReparsePoint };
@@ -30,6 +30,11 @@ internal static partial class ReportRemoval
             foreach (var earlier in Directory.GetDirectories(folder, "*", WithoutLinks).Where(IsOfEarlierLeader))
             {
                 Remove(earlier);
+            }
+
+            foreach (var written in Directory.GetDirectories(folder, ReportFiles.TestFilesName, WithoutLinks))
+            {
+                Directory.Delete(written, recursive: true);
             }
 
             var own = Directory.GetFiles(folder, "*", WithoutLinks).Where(IsOwn);
