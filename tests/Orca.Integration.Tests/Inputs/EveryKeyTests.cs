@@ -128,6 +128,7 @@ public sealed class EveryKeyTests
         var own = role switch
         {
             "leader" or "swarm" => $"Package={ProbeBench.Package} Set:{setting}",
+            "drone" when input.Contains("Secrets:word") => "AllowedPackages:0=Acme.* AllowedTargets:0=127.0.0.1",
             "drone" => "AllowedPackages:0=Acme.*",
             "watcher" => "WatchedProcesses:0=IDLE",
             "program" or "url" => "",

@@ -144,6 +144,27 @@ public sealed class RepeatedCredentialsTests : IAsyncLifetime
         Assert.Contains("Session *** has expired, so open it again", await RunAsync(test), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("log")]
+    [InlineData("attachment")]
+    [InlineData("stop")]
+    public async Task Run_TestQuotesAResponse_NoOutputHasItsCredentials(string how)
+    {
+        var number = Plant(new(how.Length));
+        var test = LoadTest.Create().Scenario("visit", Load.Iterations(2, users: 1).For(minutes: 1), async (user, ct) =>
+        {
+            Action<string> quote = how switch
+            {
+                "log" => text => user.Context.Logger.Log(LogLevel.Warning, default, text, null, (state, _) => state),
+                "attachment" => text => user.Context.Attach("response", text),
+                _ => user.Context.StopRun,
+            };
+            quote(await SendAsync(user, "json", "plain", number, status: 200, ct));
+        });
+
+        Assert.Contains("Session *** has expired, so open it again", await RunAsync(test), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Run_CookiesAreSettings_MessagesAndEndpointsStayWhole()
     {

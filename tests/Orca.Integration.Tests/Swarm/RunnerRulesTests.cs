@@ -50,6 +50,7 @@ public sealed class RunnerRulesTests : IAsyncLifetime
         await StartHostAsync(builder => builder.AddOrcaDrone(options =>
         {
             options.AllowedPackages.Add("*");
+            options.AllowedTargets.Add("*");
             options.Secrets["shopKey"] = "the-drones-own";
         }));
     }

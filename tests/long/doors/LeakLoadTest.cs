@@ -16,6 +16,8 @@ public sealed class LeakLoadTest : ILoadTest, ISwarmSetup
         return null;
     }
 
+    public ValueTask TearDownSwarmAsync(LoadTestContext context, CancellationToken ct) => default;
+
     public ValueTask SetUpAsync(LoadTestContext context, CancellationToken ct)
     {
         _account = context.Data("accounts.csv").ReadCsv(row => (row["password"], row["hook"])).First();
@@ -36,9 +38,9 @@ public sealed class LeakLoadTest : ILoadTest, ISwarmSetup
                 Content = JsonContent.Create(new { password = _account.Password }),
             };
             using var response = await client.SendAsync(request, ct);
-            user.Fail($"echo {index}", await response.Content.ReadAsStringAsync(ct));
+            var echo = await response.Content.ReadAsStringAsync(ct);
+            user.Fail($"echo {index}", echo);
+            context.Logger.LogWarning("The server said {Echo}", echo);
         }
-
-        context.Logger.LogWarning("Sent {Pin} and {Ticket}", context.Parameters["pin"], context.FromSetUp("ticket"));
     }
 }

@@ -126,7 +126,7 @@ replica = socket.socket(socket.AF_UNIX); replica.bind('$server/hanging.sock'); r
 start_drone() {
   # shellcheck disable=SC2086 # These are lists of words.
   start "$1" "drone-$1" SSL_CERT_FILE="$server/authority.pem" Orca__Secrets__password=right-password ${environment[$1]:-} \
-    ${launcher:-} orca drone --redis rediss://redis.test --accept-from-leader ${options[$1]---name $1}
+    ${launcher:-} orca drone --redis rediss://redis.test --accept-from-leader --allow-target '*' ${options[$1]---name $1}
   running+=("$1")
 }
 

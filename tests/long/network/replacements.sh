@@ -7,7 +7,7 @@ add_drone() {
   # shellcheck disable=SC2086,SC2016 # The environment is a list of words, and the inner shell expands its own process ID.
   start "$1" "drone-$2" SSL_CERT_FILE="$server/authority.pem" Orca__Secrets__password=unused ${environment[$1]:-} \
     sh -c 'echo $$ >"$0"; exec "$@"' "$logs/$2.pid" \
-    orca drone --redis rediss://redis.test --name "$2" --cache "$(mktemp -d "$work/cache.XXXXXX")" "${source[@]}"
+    orca drone --redis rediss://redis.test --name "$2" --allow-target '*' --cache "$(mktemp -d "$work/cache.XXXXXX")" "${source[@]}"
   running+=("$1")
 }
 

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Orca.Execution.Http;
+using Orca.Execution.Users;
 using Orca.Measurement;
 using Orca.Plans;
 using Orca.Plans.Schedule;
@@ -78,6 +79,7 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
     public override void StopRun(string reason)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(reason);
+        using var secrets = UserLoop.HideCurrentSecrets();
 
         // In this order, so that the leader has the reason before it sees that this drone is done.
         var text = PlainText.OneLine(Credentials.Hide(options.Mask.Hide(reason)));
@@ -89,6 +91,7 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
     public override void Attach(string name, JsonNode? value)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
+        using var secrets = UserLoop.HideCurrentSecrets();
         var json = value?.ToJsonString() ?? "null";
         var bytes = Encoding.UTF8.GetByteCount(json);
         if (bytes > MaxAttachmentBytes)

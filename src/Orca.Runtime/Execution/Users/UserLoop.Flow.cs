@@ -1,3 +1,5 @@
+using Orca.Plans;
+
 namespace Orca.Execution.Users;
 
 /// <summary>
@@ -12,6 +14,9 @@ internal abstract partial class UserLoop
 
     /// <summary>Gets the user in whose flow the caller runs, or null.</summary>
     public static SimulatedUser? Current => HttpCaller!.Value as SimulatedUser;
+
+    /// <summary>Hides the credentials of that user's latest requests, which the test can quote from a response.</summary>
+    public static SecretScope HideCurrentSecrets() => Current?.HideSecrets() ?? default;
 
     /// <summary>Returns whether the caller's flow isn't that of the iteration, start, or stop that is running now.</summary>
     /// <param name="isWatched">Whether the caller is another client, which may be the first that the users share.</param>

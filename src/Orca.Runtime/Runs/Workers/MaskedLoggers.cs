@@ -30,6 +30,8 @@ internal sealed class MaskedLoggers(ILoggerFactory loggers, SecretMask mask) : I
                 return;
             }
 
+            using var secrets = UserLoop.HideCurrentSecrets();
+
             // What the host's loggers send isn't the user's.
             var outside = default(FlowSwitch);
             using var flow = UserLoop.LeaveFlow(ref outside);

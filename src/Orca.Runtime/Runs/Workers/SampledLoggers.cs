@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orca.Execution.Users;
 using Orca.Plans;
 
 namespace Orca.Runs.Workers;
@@ -43,6 +44,8 @@ internal sealed class SampledLoggers(ILoggerFactory loggers, SecretMask mask, Ac
                 return;
             }
         }
+
+        using var secrets = UserLoop.HideCurrentSecrets();
 
         // The mask wouldn't find a secret that is cut in two.
         var cause = exception is null ? "" : $" ({exception.GetType().Name}: {exception.Message})";
