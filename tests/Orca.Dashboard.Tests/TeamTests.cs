@@ -141,6 +141,12 @@ public sealed partial class TeamTests : HostedDashboard
     [Fact]
     public async Task Check_EmptyFormBeforeTheFirstRun_OffersOnlyTheTeamsPackage()
     {
+        foreach (var package in (TestPackage[])[CreatePackage("Acme.Search", "search"), CreatePackage("Acme.Tulip", Marker)])
+        {
+            package.IsListed = true;
+            Shop.Add(package);
+        }
+
         var check = await PostAsync("api/check", new { });
 
         Assert.Equal("""["Acme.Tulip"]""", check["choices"]!["package"]!.ToJsonString());

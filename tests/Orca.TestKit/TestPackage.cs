@@ -18,6 +18,9 @@ internal sealed class TestPackage(string id, string version = "1.0.0")
 
     public string? NuspecId { get; init; }
 
+    /// <summary>Gets or sets whether it has the package type by which a dashboard finds tests on a feed.</summary>
+    public bool IsListed { get; set; }
+
     /// <summary>Creates a package with one test.</summary>
     public static TestPackage WithTest(string id, string version = "1.0.0", string body = TestCompiler.Run) =>
         new TestPackage(id, version).Source($"public sealed class SampleLoadTest : ILoadTest {{ {body} }}");
@@ -64,6 +67,7 @@ internal sealed class TestPackage(string id, string version = "1.0.0")
                 <?xml version="1.0" encoding="utf-8"?>
                 <package xmlns="http://schemas.microsoft.com/packaging/2013/05/nuspec.xsd">
                   <metadata><id>{NuspecId ?? Id}</id><version>{Version}</version><authors>t</authors><description>t</description>
+                  {(IsListed ? "<packageTypes><packageType name='OrcaTest' /></packageTypes>" : "")}
                   <dependencies><group targetFramework="net10.0">{dependencies}</group></dependencies></metadata>
                 </package>
                 """));

@@ -105,7 +105,7 @@ on('submit', '#start form', async (_, event) => {
   tell('start-form', 'Starting the run…');
 
   // The check builds and fetches, which takes long, and starts nothing.
-  await send('check', form);
+  const { choices, parameters } = await send('check', form);
   if (isWithdrawn()) return;
   const answer = await send('runs', form);
   if (isWithdrawn()) return answer.run && send(`runs/${answer.run}/stop`, { reason: 'its start was canceled' });
@@ -114,6 +114,7 @@ on('submit', '#start form', async (_, event) => {
     dialog('start').close();
     return location.assign(`${ROOT}runs/${answer.run}`);
   }
-  showCheck(answer);
+  showCheck({ choices, ...answer });
+  if (parameters) offerParameters(parameters);
   one('#start [aria-invalid="true"]')?.focus();
 });
