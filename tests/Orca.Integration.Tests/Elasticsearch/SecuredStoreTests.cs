@@ -7,13 +7,14 @@ using Orca.TestKit;
 namespace Orca.Tests.Elasticsearch;
 
 /// <summary>An Elasticsearch that checks privileges. <c>ORCA_SECURED_ELASTICSEARCH</c> has its address and an admin's login.</summary>
+/// <remarks>Two more users have the same password, and may delete. One reads all indexes, and one only those of the history.</remarks>
 [Trait("Duration", "Long")]
 public sealed class SecuredStoreTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Delete_KeyMayReadOnlySomeIndexes_NamesThePrivilegesUntilItHasThem()
+    public async Task Delete_UserMayReadOnlySomeIndexes_NamesThePrivilegesUntilItHasThem()
     {
         var address = Environment.GetEnvironmentVariable("ORCA_SECURED_ELASTICSEARCH");
         Assert.SkipWhen(address is null, "Set ORCA_SECURED_ELASTICSEARCH, as the long part 'stores' does.");
@@ -27,8 +28,8 @@ public sealed class SecuredStoreTests
         await StoreSetting.EndAsync(leader.CreateSink(), report);
         Assert.NotEqual(0, await CountAsync());
 
-        var refused = await DeleteAsync("orca-runs-*", "orca-intervals-*");
-        var allowed = await DeleteAsync("orca-*");
+        var refused = await DeleteAsync("reads_some");
+        var allowed = await DeleteAsync("reads_all");
 
         Assert.Equal("Elasticsearch forbids deleting: give Orca's key 'read' and 'delete' on orca-*.", refused?.What);
         Assert.Equal((null, 0), (allowed, await CountAsync()));
@@ -39,13 +40,10 @@ public sealed class SecuredStoreTests
             return (int)(await admin.GetFromJsonAsync<JsonNode>($"orca-*-{swarm}/_count", Ct))!["count"]!;
         }
 
-        async Task<Problem?> DeleteAsync(params string[] readable)
+        async Task<Problem?> DeleteAsync(string user)
         {
-            object[] indices = [new { names = readable, privileges = "read" }, new { names = "orca-*", privileges = "delete" }];
-            var key = new { name = swarm, role_descriptors = new { dashboard = new { indices } } };
-            using var created = await admin.PostAsJsonAsync("_security/api_key", key, Ct);
-            var encoded = (await created.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Ct))!["encoded"];
-            using var archive = new ElasticsearchArchive(new() { Url = url, ApiKey = $"{encoded}" }, swarm, TimeProvider.System);
+            ElasticsearchOptions options = new() { Url = url, UserName = user, Password = server.Password };
+            using var archive = new ElasticsearchArchive(options, swarm, TimeProvider.System);
             return await archive.DeleteAsync(DeletedRun.Of(report.RunId, null, report.StartTime!.Value, report.EndTime), Ct);
         }
     }
