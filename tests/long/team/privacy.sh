@@ -85,7 +85,8 @@ case_quota() {
   launch drone.log "is idle" "${drone[@]}"
   lone=$!
   : >access.log
-  for options in "--rate 21" "--users 5" "--set scenarios.visit.load[0].rate=21" \
+  for options in "--rate 21" "--users 1" "--users 5 --set scenarios.visit.pace=1s" \
+    "--users 3 --set scenarios.visit.pace=100ms" "--set scenarios.visit.load[0].rate=21" \
     '--set scenarios.visit.load=[{"rate":1,"for":"1s"},{"rate":21,"for":"1s"}]' \
     '--set scenarios.more={"test":"visit","load":[{"rate":11,"for":"1s"}]}'; do
     begin quota

@@ -8,6 +8,11 @@ new Provider(`http://127.0.0.1:${port}`, {
     { client_id: 'load', client_secret: 'web-secret', redirect_uris: [callback], token_endpoint_auth_method: 'client_secret_post' },
     { client_id: 'shop-ci', client_secret: 'ci-secret', grant_types: ['client_credentials'], response_types: [], redirect_uris: [] },
   ],
+  // The user 'shop-ada' has the role 'shop'.
+  findAccount: (/** @type {unknown} */ _, /** @type {string} */ sub) =>
+    ({ accountId: sub, claims: () => ({ sub, roles: [sub.split('-')[0]] }) }),
+  claims: { openid: ['sub', 'roles'] },
+  conformIdTokenClaims: false,
   features: {
     clientCredentials: { enabled: true },
     resourceIndicators: {
