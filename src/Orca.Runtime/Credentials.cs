@@ -31,7 +31,7 @@ internal static partial class Credentials
     public static string Hide(string text) => Hide(text, Find(text));
 
     /// <summary>Replaces parts of a text, which may overlap.</summary>
-    public static string Hide(string text, IEnumerable<Range> parts, string replacement = Hidden)
+    public static string Hide(string text, IEnumerable<Range> parts)
     {
         var shown = new StringBuilder();
         var done = 0;
@@ -39,7 +39,7 @@ internal static partial class Credentials
         {
             if (part.Start.Value > done || shown.Length == 0)
             {
-                shown.Append(text, done, part.Start.Value - done).Append(replacement);
+                shown.Append(text, done, part.Start.Value - done).Append(Hidden);
             }
 
             done = Math.Max(done, part.End.Value);

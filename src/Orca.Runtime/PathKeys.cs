@@ -58,10 +58,17 @@ internal static partial class PathKeys
     {
         const int MostWords = 16;
         var stem = WithoutExtension(WithoutParameters(segment)).TrimEnd(").,:");
+        if (Guid.TryParseExact(stem, "D", out _))
+        {
+            // It is more often the ID of a record than a key. Its first group finds that record, and opens nothing.
+            const int Shown = 9;
+            return (Shown, stem.Length - Shown);
+        }
+
         var start = 0;
         for (var words = 0; words < MostWords; words++)
         {
-            if (IsRandom(stem[start..]))
+            if (IsRandom(stem[start..]) && !Words().IsMatch(stem[start..]))
             {
                 return (start, stem.Length - start);
             }
@@ -84,6 +91,11 @@ internal static partial class PathKeys
         + Segments,
         Options)]
     private static partial Regex Address();
+
+    // Such as getTop10Products: words with a vowel and with capitals between them, and at most two numbers.
+    [GeneratedRegex(
+        @"^(?=.*[a-z]\d*[A-Z])(?!(\D*\d+(?!\d)){3})(?>[A-Z]?(?=[a-z]*[aeiouy]|(?<=[AEIOU]))[a-z]{2,}|[Vv]?\d+|[-_])+$", Options)]
+    private static partial Regex Words();
 
     [GeneratedRegex("^" + Segments, Options)]
     private static partial Regex FirstPath();

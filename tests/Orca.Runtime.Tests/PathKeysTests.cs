@@ -23,6 +23,17 @@ public sealed class PathKeysTests
     });
 
     [Fact]
+    public void Find_RandomKeys_AreNotTakenForWords()
+    {
+        var random = new Random(1);
+        var keys = Enumerable.Range(0, 10_000)
+            .Select(_ => random.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 24))
+            .Where(key => PathKeys.IsRandom(key));
+
+        Assert.All(keys, key => Assert.Equal(1..25, Assert.Single(PathKeys.FindAtStart($"/{key}"))));
+    }
+
+    [Fact]
     public void HideCredentials_LinksForReaders_KeepTheirPaths()
     {
         var link = $"https://git.test/shop/commit/{Key}";

@@ -165,6 +165,18 @@ public sealed class HistoryCommandTests : IDisposable
             Make(1) with { RunId = $"{run.RunId}b", StartTime = run.EndTime, Plan = CreatePlan(rate: 20) };
     }
 
+    [Theory]
+    [InlineData(15, ExitCode.Invalid, "can't read 1 recent report")]
+    [InlineData(2, ExitCode.Passed, "PASSED")]
+    public async Task Check_DamagedReport_IsUndecidedIfItIsRecent(int night, int exitCode, string text)
+    {
+        Write(1, 15);
+        var file = _folder.Write($"orca-reports/night-{night}/report.json", "{ \"sch");
+        File.SetLastWriteTimeUtc(file, Make(night).EndTime.UtcDateTime);
+
+        await AssertAsync(exitCode, text, "--check");
+    }
+
     [Fact]
     public async Task Check_RetryLongAfterRunsInQuickSuccession_StillFailsForTheOtherVariant()
     {
@@ -172,7 +184,8 @@ public sealed class HistoryCommandTests : IDisposable
         foreach (var round in Enumerable.Range(10, 12))
         {
             Write(round, round, run => run with { StartTime = start.AddMinutes(2 * round) });
-            Write(1, 1, run => run with { RunId = $"b{round}", StartTime = start.AddMinutes((2 * round) + 1), Plan = CreatePlan(rate: 20) });
+            Write(1, 1, run =>
+                run with { RunId = $"b{round}", StartTime = start.AddMinutes((2 * round) + 1), Plan = CreatePlan(rate: 20) });
         }
 
         Write(1, 1, run => run with { RunId = "retry", StartTime = start.AddHours(5), Plan = CreatePlan(rate: 20) });

@@ -145,7 +145,8 @@ internal static class StartDialog
             .Select(field => field == "package" ? "URL" : field).ToList();
         return Phrases.Join(
             names.IsEmpty ? null : $"Enter {Phrases.List(names.Select(name => $"'{name}'"))} again, because reports keep no secrets.",
-            fields.Count == 0 ? null : $"The report doesn't have all of that run's {Phrases.List(fields)}. Fill in what is missing.") ?? "";
+            fields.Count == 0 ? null : $"The report doesn't have all of that run's {Phrases.List(fields)}. Fill in what is missing.")
+                ?? "";
     }
 
     public static string Preview(RunPlan plan, string command) => PageFrame.Part(page =>

@@ -48,7 +48,7 @@ internal sealed class FormFaults(FormPreparer preparer, StartChoices choices)
         });
     }
 
-    /// <summary>Finds a parameter that the test doesn't read, which would leave the run with a default. Returns null without one.</summary>
+    /// <summary>Finds a parameter that the test doesn't read, which would leave the run with a default.</summary>
     /// <remarks>A test can read parameters that its plan lacks. A program's source tells which. In a package, a typo shows.</remarks>
     public async Task<Note?> FindUnknownParameterAsync(Visit visit, StartForm form, TestSource source, PreparedRun run)
     {

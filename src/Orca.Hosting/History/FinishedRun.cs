@@ -70,7 +70,11 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
 }
 
 /// <summary>Runs, the latest first, and why others are missing.</summary>
-internal sealed record FinishedRuns(List<FinishedRun> Runs, Problem? Problem);
+internal sealed record FinishedRuns(List<FinishedRun> Runs, Problem? Problem)
+{
+    /// <summary>Gets the reports that can't be read. They could be of any test.</summary>
+    public List<PastRun> Damaged { get; init; } = [];
+}
 
 /// <summary>The figures of some runs, and why some have none.</summary>
 internal sealed record FiguresOfRuns(Dictionary<FinishedRun, List<FinalFigures>> Figures, Problem? Problem);

@@ -27,6 +27,14 @@ internal sealed class HistoryReview(RunCatalog catalog)
 
         var review = new HistoryReview(catalog);
         review._problems.Add(all.Problem);
+
+        // An older report can't hide a recent change. The folder's name could be another team's.
+        var since = runs.Take(HistoryChange.RecentRuns).Last().Summary.Time;
+        if (all.Damaged.Count(report => report.Time >= since) is > 0 and var damaged)
+        {
+            review._problems.Add(new($"Orca can't read {Figures.Count(damaged, "recent report")}. Restore or delete each damaged one."));
+        }
+
         var plans = runs.ToLookup(run => run.Summary.Name);
         foreach (var ofTest in runs.GroupBy(run => run.Test))
         {
@@ -133,11 +141,13 @@ internal sealed class HistoryReview(RunCatalog catalog)
         }
 
         // A job can run several variants in turn. One that it no longer runs, or whose package was renamed, must not fail it forever.
-        var variants = runs.Where(run => run == latest || run.Load is not null).GroupBy(run => run.Load, (_, same) => same.ToList()).ToList();
+        var variants = runs.Where(run => run == latest || run.Load is not null)
+            .GroupBy(run => run.Load, (_, same) => same.ToList()).ToList();
         var running = variants.FindAll(same => !HaveStopped(same.Count > 1 ? same : ofBranch[ofBranch.IndexOf(same[0])..], ofBranch[0]));
 
         // Runs in quick succession have no rhythm that could show an end, so a change counts for at least a day.
-        var current = variants.Where(same => running.Contains(same) || ofBranch[0].Summary.Time - same[0].Summary.Time < TimeSpan.FromDays(1))
+        var current = variants
+            .Where(same => running.Contains(same) || ofBranch[0].Summary.Time - same[0].Summary.Time < TimeSpan.FromDays(1))
             .Select(same => same[0]).ToList();
 
         // One run by hand with another load doesn't make the check undecided.

@@ -142,8 +142,9 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
 
     private async Task<FinishedRuns> AddFolderAsync(ArchivedRuns stored, Func<RunSummary, bool>? isShown, CancellationToken ct)
     {
-        var reports = (await folder.ListRowsAsync(ct)).OfType<PastRun>().Where(run => run is { IsUnfinished: false, IsDamaged: false });
-        var local = reports.Select(report => new FinishedRun(report.Summary!, report)).DistinctBy(run => Identify(run.Summary)).ToList();
+        var reports = (await folder.ListRowsAsync(ct)).OfType<PastRun>().Where(run => !run.IsUnfinished).ToLookup(run => run.IsDamaged);
+        var local = reports[false].Select(report => new FinishedRun(report.Summary!, report))
+            .DistinctBy(run => Identify(run.Summary)).ToList();
         var known = local.ToLookup(run => run.Summary.Identity, run => run.Summary);
         var deleted = _deleted.ToLookup(run => run.Run);
         var all = stored.Runs.Where(run => !known[run.Identity].Any(own => IsSame(own, run)))
@@ -152,7 +153,7 @@ internal sealed class RunCatalog(ReportHistory folder, TimeProvider clock, IServ
             .Where(run => !deleted[run.Summary.Id].Any(one => one.Is(run.Summary.Id, run.Summary.Announced, run.Summary.Time)))
             .Where(run => isShown?.Invoke(run.Summary) != false)
             .OrderByDescending(run => run.Summary.Time).ThenByDescending(run => run.Summary.Id, StringComparer.Ordinal);
-        return new(SeparateRequests(JoinAcrossUpgrade(SeparateOwners([.. all]))), stored.Problem);
+        return new(SeparateRequests(JoinAcrossUpgrade(SeparateOwners([.. all]))), stored.Problem) { Damaged = [.. reports[true]] };
 
         // A run ID can be used again.
         static (string Id, long Start) Identify(RunSummary run) => (run.Identity, run.Time.ToUnixTimeSeconds());

@@ -79,20 +79,26 @@ internal sealed partial class RequestList
         // The length is that of the body as it is sent.
         request = request with { Headers = [.. request.Headers.Where(header => !header.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase))] };
         request = request.Url is [{ Request: not null } or { Kind: PartKind.Captured }, ..] ? request : Locate(request);
-        var credentials = request.Headers.Where(header => header.IsForTarget).ToList();
-        request = request with { Headers = [.. request.Headers.Where(one => one.IsForTarget || Find(credentials, one.Name) is null)] };
+        if (request.Url is [{ Kind: PartKind.Text, Text: ['/', ..] }, ..])
+        {
+            request = request with { Headers = request.ListHeaders(isForTarget: true) };
+        }
+
         Http = connection?.AddTo(Http, isForTarget: request.Url is [{ Kind: PartKind.Text, Text: ['/', ..] }, ..]) ?? Http;
         CertificatePassword ??= connection?.CertificatePassword;
         var path = string.Concat(request.Url.Select(part => part is { Kind: PartKind.Text, Secret: null } ? part.Text : "{id}")).Split('?', '#')[0];
-        var name = string.Concat(PlainText.OneLine(request.Name.Length > 0 ? request.Name : $"{request.Method} {HideKeys(path)}").EnumerateRunes().Take(MaxNameLength));
-        var taken = _requests.Select(other => other.Name).ToHashSet();
+        var whole = PlainText.OneLine(request.Name.Length > 0 ? request.Name : $"{request.Method} {path}");
+
+        // Reports mask the keys in a name. They wouldn't recognize half of one, and names must still differ without them.
+        var name = string.Concat((whole.Length > MaxNameLength ? HideKeys(whole) : whole).EnumerateRunes().Take(MaxNameLength));
+        var taken = _requests.Select(other => HideKeys(other.Name)).ToHashSet();
         var names = Enumerable.Range(2, _requests.Count).Select(number => $"{name} ({number})").Prepend(name);
 
         // A value that occurs once is shared with nothing.
         var uses = request.GetParts().ToLookup(part => part.Shared);
         request = request.ChangeParts(
             parts => Join(parts).Select(part => uses[part.Shared].Count() > 1 ? part : part with { Shared = 0 }));
-        _requests.Add(request with { Name = names.First(free => !taken.Contains(free)), IsGraphQl = IsGraphQl(request, path) });
+        _requests.Add(request with { Name = names.First(free => !taken.Contains(HideKeys(free))), IsGraphQl = IsGraphQl(request, path) });
         if (request.Name.Length > 0)
         {
             Titles.Add(_requests[^1].Name);
@@ -112,7 +118,7 @@ internal sealed partial class RequestList
         }
     }
 
-    private static string HideKeys(string path) => Credentials.Hide(path, [.. PathKeys.Find(path), .. PathKeys.FindAtStart(path)], "{id}");
+    private static string HideKeys(string name) => Credentials.Hide(name, PathKeys.Find(name));
 
     private static bool IsGraphQl(RequestTemplate request, string path) => request.IsGraphQl || GraphQlResponse.IsAskedFor(
         $"{path}?{Show(request.Url)}", Show(request.Body.Where(part => part.Kind != PartKind.File).Select(AsText)));
@@ -192,7 +198,7 @@ internal sealed partial class RequestList
         if (origin != Target)
         {
             OtherServers.Add(address);
-            request = request with { Headers = [.. request.Headers.Where(header => !header.IsForTarget)] };
+            request = request with { Headers = request.ListHeaders(isForTarget: false) };
         }
 
         return request with

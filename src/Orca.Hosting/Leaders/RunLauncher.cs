@@ -130,7 +130,7 @@ internal sealed class RunLauncher(
             files?.Unlock();
             await ended.CancelAsync().ConfigureAwait(false);
             await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            ShowFiles(written.MoveTo(result?.Folder, result?.Report?.Drones.Length ?? 1), run, order);
+            KeepFiles(written, result, run, order);
             await ((diagnosis as IAsyncDisposable)?.DisposeAsync() ?? default).ConfigureAwait(false);
         }
     });
@@ -176,9 +176,9 @@ internal sealed class RunLauncher(
         }
     }
 
-    private void ShowFiles(List<string> folders, OrcaRun run, RunOrder order)
+    private void KeepFiles(WrittenFiles written, LoadTestResult? result, OrcaRun run, RunOrder order)
     {
-        foreach (var folder in folders)
+        foreach (var folder in written.MoveTo(result?.Folder, result?.Report?.Drones.Length ?? 1))
         {
             if (order.Host.IsOfCommand && !order.IsOfRunner)
             {

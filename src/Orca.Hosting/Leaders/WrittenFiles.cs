@@ -32,7 +32,15 @@ internal sealed class WrittenFiles
             {
                 var target = new FileInfo(Path.Combine(to, Path.GetRelativePath(from, file)));
                 target.Directory!.Create();
-                File.Copy(file, target.FullName);
+                if (new FileInfo(file).Length == 0)
+                {
+                    // Also for a socket or a pipe, which can't be copied.
+                    target.Create().Dispose();
+                }
+                else
+                {
+                    File.Copy(file, target.FullName);
+                }
             }
 
             RunFolder.Remove(from);

@@ -18,7 +18,7 @@ internal sealed class CopiedFiles
 
     public CopiedFiles(BuildOutput build)
     {
-        foreach (var file in build.Copied.Where(file => !IsGenerated(file)).DistinctBy(file => file.Target))
+        foreach (var file in build.Copied.Where(file => IsData(file, build) || !IsGenerated(file)).DistinctBy(file => file.Target))
         {
             if (FindInPackage(file, build) is { } copy)
             {
@@ -53,11 +53,23 @@ internal sealed class CopiedFiles
             + $"To pack them, add {line}. With false, they stay behind without this warning.";
     }
 
-    // A dot file, such as .env, is in the data folder for another program.
-    private static bool? GetDefault(ListedFile file, BuildOutput build) =>
-        build.IsOwn(file) && file.Target.Split('/') is ["data", .. var names] ? !Array.Exists(names, name => name.StartsWith('.'))
-        : IsNative(file) ? true
-        : null;
+    private static bool IsData(ListedFile file, BuildOutput build) => build.IsOwn(file) && file.Target.Split('/') is ["data", ..];
+
+    // A dot file, such as .env, is in the data folder for another program. No test needs those of git or of the Finder.
+    private static bool? GetDefault(ListedFile file, BuildOutput build)
+    {
+        if (!IsData(file, build))
+        {
+            return IsNative(file) ? true : null;
+        }
+
+        return Array.Find(file.Target.Split('/'), name => name.StartsWith('.')) switch
+        {
+            null => true,
+            ['.', 'g', 'i', 't', ..] or ".DS_Store" => false,
+            _ => null,
+        };
+    }
 
     private static bool IsGenerated(ListedFile file) =>
         Array.Exists(Generated, end => file.Target.EndsWith(end, StringComparison.OrdinalIgnoreCase))

@@ -122,7 +122,8 @@ internal sealed class LocalInputs(CodeUses code, IReadOnlySet<string> packed, st
     private bool IsPacked(string path)
     {
         var plain = string.Join('/', path.Split('/', '\\').Where(name => name is not ("." or "")));
-        return packed.Contains(plain) || (plain.Split('/') is ["data", ..] && !folders.Any(folder => File.Exists(Path.Combine(folder, plain))));
+        return packed.Contains(plain)
+            || (plain.Split('/') is ["data", ..] && !folders.Any(folder => File.Exists(Path.Combine(folder, plain))));
     }
 
     // A variable that isn't set here has no value that drones could miss.

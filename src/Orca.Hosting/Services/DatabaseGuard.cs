@@ -32,15 +32,18 @@ internal static class DatabaseGuard
     }
 
     private static string? FindDifference(
-        Dictionary<string, ILookup<string, string>> before, Dictionary<string, ILookup<string, string>> after, IEnumerable<string> variables)
+        Dictionary<string, ILookup<string, string>> before,
+        Dictionary<string, ILookup<string, string>> after,
+        IEnumerable<string> variables)
     {
         var replaced = variables.Select(DatabaseSettings.Normalize).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var chosen = DatabaseSettings.Choose(before.Values.Concat(after.Values));
         var differences =
             from file in before.Keys.Union(after.Keys).Order(StringComparer.Ordinal)
             let old = before.GetValueOrDefault(file, None)
             let now = after.GetValueOrDefault(file, None)
             from key in old.Concat(now).Select(setting => setting.Key)
-            where !old[key].SequenceEqual(now[key]) && !replaced.Contains(key) && Matters(key)
+            where chosen.Contains(key) && !old[key].SequenceEqual(now[key]) && !replaced.Contains(key) && Matters(key)
             select $"{key} in {file}";
         return differences.FirstOrDefault();
 
@@ -57,7 +60,8 @@ internal static class DatabaseGuard
     [
         .. from file in files.Values
            from setting in file
-           where setting.Key.EndsWith(key, StringComparison.OrdinalIgnoreCase) || key.EndsWith(setting.Key, StringComparison.OrdinalIgnoreCase)
+           where setting.Key.EndsWith(key, StringComparison.OrdinalIgnoreCase)
+               || key.EndsWith(setting.Key, StringComparison.OrdinalIgnoreCase)
            from value in setting
            select value,
     ];
@@ -81,7 +85,8 @@ internal static class DatabaseGuard
         bool IsOfSide(string folder) => Path.GetFileName(folder) is not (".git" or "bin" or "obj" or "node_modules")
             && folder != other.Root
             && !Directory.EnumerateFiles(folder, "*.deps.json", new EnumerationOptions()).Any()
-            && (!Path.Exists(Path.Combine(folder, ".git")) || Directory.Exists(Path.Combine(other.Root, Path.GetRelativePath(side.Root, folder))));
+            && (!Path.Exists(Path.Combine(folder, ".git"))
+                || Directory.Exists(Path.Combine(other.Root, Path.GetRelativePath(side.Root, folder))));
     }
 
     private static ILookup<string, string> ReadFile(string? path) =>

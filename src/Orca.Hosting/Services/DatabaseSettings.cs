@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace Orca.Hosting.Services;
 
-/// <summary>Reads the settings of a file that can name a database, each by its whole name, such as <c>ConnectionStrings:Shop</c>.</summary>
-/// <remarks>It takes too many rather than too few, because a match can only stop a run.</remarks>
+/// <summary>Reads the settings of a file, each by its whole name, such as <c>ConnectionStrings:Shop</c>.</summary>
+/// <remarks>It chooses too many rather than too few, because a match can only stop a run.</remarks>
 internal static partial class DatabaseSettings
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
@@ -15,10 +15,28 @@ internal static partial class DatabaseSettings
     // Launch profiles, Compose files, and Azure Functions list variables in these sections.
     private static readonly string[] OfVariables = ["environmentVariables", "environment", "Values"];
 
-    public static ILookup<string, string> Read(string text) => ReadAll(text)
-        .Select(setting => (Key: Normalize(setting.Key), setting.Value))
-        .Where(setting => setting.Value is not "" && CanNameDatabase(setting.Key, setting.Value))
-        .ToLookup(setting => setting.Key, setting => setting.Value, StringComparer.OrdinalIgnoreCase);
+    /// <summary>Reads all settings. <see cref="Choose"/> says which of them matter.</summary>
+    public static ILookup<string, string> Read(string text) => ReadAll(text.ReplaceLineEndings("\n"))
+        .Where(setting => setting.Value is not "")
+        .ToLookup(setting => Normalize(setting.Key), setting => setting.Value, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the names of the settings that can name a database, and of the variables in their values.</summary>
+    public static HashSet<string> Choose(IEnumerable<ILookup<string, string>> files)
+    {
+        var all = files.SelectMany(file => file).SelectMany(values => values, (values, value) => (values.Key, Value: value))
+            .ToLookup(setting => setting.Key, setting => setting.Value, StringComparer.OrdinalIgnoreCase);
+        var open = new Queue<string>(all.Where(values => values.Any(value => CanNameDatabase(values.Key, value))).Select(one => one.Key));
+        var chosen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        while (open.TryDequeue(out var key))
+        {
+            foreach (var variable in chosen.Add(key) ? all[key].SelectMany(value => Variable().Matches(value)) : [])
+            {
+                open.Enqueue(Normalize(variable.Groups["name"].Value));
+            }
+        }
+
+        return chosen;
+    }
 
     /// <summary>Returns the name of the setting that an environment variable sets.</summary>
     public static string Normalize(string name) => name.Replace("__", ":", StringComparison.Ordinal);
@@ -77,15 +95,19 @@ internal static partial class DatabaseSettings
     // A connection string, or a part of one, as in PGDATABASE, DB_HOST, DbPath, and Mongo:Port.
     [GeneratedRegex(
         @"connection_?string|(database|catalog|data_?source|(^|[:_])db)([:_]?(name|path|file))?$"
-        + @"|(database|db|sql|postgres|pg|mongo|redis)[\w:]*(host|server|port|schema|url|uri)$",
+        + @"|(database|sql|postgres|mongo|redis|(^|[:_])(db|pg)|(?-i:Db))[\w:]*(host|server|port|schema|url|uri)$",
         Options)]
     private static partial Regex ByName();
 
     [GeneratedRegex(
         @"(^|;)\s*(host|server|data ?source|database|initial catalog|filename|accountendpoint)\s*=|\.(db|sqlite3?|mdf)$"
+        + @"|^[\w.-]+:\d{4,5}(,|$)"
         + @"|^(jdbc|postgres(ql)?|mysql|mariadb|sqlserver|mssql|sqlite|mongodb(\+srv)?|rediss?):(?!\w[\w.-]*(@sha256:\w+)?$)",
         Options)]
     private static partial Regex ByValue();
+
+    [GeneratedRegex(@"(\$\{?|%)(?<name>\w+)", Options)]
+    private static partial Regex Variable();
 
     [GeneratedRegex(
         @"^[ \t]*\[(?<section>[^\]\n]+)\]"
@@ -94,6 +116,7 @@ internal static partial class DatabaseSettings
     private static partial Regex InLine();
 
     [GeneratedRegex(
-        @"\b(name|key)=""(?<key>[^""]*)""[^>]*?\b(connectionString|value)=""(?<value>[^""]*)""|<(?<key>[\w.]+)>(?<value>[^<]*)</", Options)]
+        @"\b(name|key)=""(?<key>[^""]*)""[^>]*?\b(connectionString|value)=""(?<value>[^""]*)""|<(?<key>[\w.]+)>(?<value>[^<]*)</",
+        Options)]
     private static partial Regex InXml();
 }

@@ -4,7 +4,7 @@ using Orca.Packages;
 
 namespace Orca.Isolation;
 
-/// <summary>Finds the native files for this distribution of Linux, such as <c>debian-x64</c>, for a test with <c>UseRidGraph</c>.</summary>
+/// <summary>Finds the native files for this distribution, such as <c>debian-x64</c>, for a test with <c>UseRidGraph</c>.</summary>
 internal static class DistributionFiles
 {
     private const string Switch = "System.Runtime.Loader.UseRidGraph";

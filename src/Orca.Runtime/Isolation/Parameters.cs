@@ -33,6 +33,7 @@ internal static class Parameters
             }
             else
             {
+                values[key] = null;
                 IDictionary<string, Problem> unmet = readMissing is null ? problems : missing;
                 unmet[key] = new Problem($"Parameter '{key}' of scenario '{scenario.Name}' is the secret '{secret}', which this drone doesn't have.")
                 {

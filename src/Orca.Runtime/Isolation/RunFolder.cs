@@ -73,7 +73,9 @@ internal sealed partial class RunFolder
             }
 
             RemovePacked();
-            Try(() => File.SetLastWriteTimeUtc(Marker, written.Max(file => file.LastWriteTimeUtc)));
+
+            // The cache never removes what was just used, so the files are still there when the run is told of them.
+            Try(() => File.SetLastWriteTimeUtc(Marker, TimeProvider.System.GetUtcNow().UtcDateTime));
             return FindFolderOf(written);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -81,8 +81,11 @@ internal sealed class PackageInstaller(PackageOptions options, ILogger? logger =
         var excluded = new HashSet<string>(File.Exists(list) ? File.ReadLines(list) : [], StringComparer.OrdinalIgnoreCase);
         return new InstalledPackage(pinned, _cache.FolderOf(pinned.Packages[0]), [.. assets.Where(asset => !IsExcluded(asset))]);
 
-        bool IsExcluded(InstalledAsset asset) => asset.Asset.Kind != AssetKind.Content
-            && excluded.Contains($"{asset.Package.Id}|{(asset.Asset.Kind == AssetKind.Native ? PackedLists.Native : PackedLists.Runtime)}");
+        bool IsExcluded(InstalledAsset asset)
+        {
+            var kind = asset.Asset.Kind == AssetKind.Native ? PackedLists.Native : PackedLists.Runtime;
+            return asset.Asset.Kind != AssetKind.Content && excluded.Contains($"{asset.Package.Id}|{kind}");
+        }
     }
 
     private async Task<ImmutableArray<LockedPackage>> MissingAsync(IReadOnlyList<LockedPackage> packages, CancellationToken ct)

@@ -112,7 +112,8 @@ public sealed record HttpSettings
     /// <summary>Gets whether the settings choose one of the ends of a connection.</summary>
     /// <summary>Gets the names of the headers that have a secret, or a credential's name. They go only to the target.</summary>
     internal IEnumerable<string> CredentialHeaders =>
-        Headers.Where(header => header.Value.Length > 0 && Credentials.IsName(header.Key)).Concat(SecretHeaders).Select(header => header.Key);
+        Headers.Where(header => header.Value.Length > 0 && Credentials.IsName(header.Key))
+            .Concat(SecretHeaders).Select(header => header.Key);
 
     internal bool HasRoutes => UnixSocket is not null || !Resolve.IsEmpty || !SourceAddresses.IsEmpty;
 

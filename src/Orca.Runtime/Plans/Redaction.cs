@@ -52,7 +52,8 @@ internal static class Redaction
             ? Credentials.Hidden
             : Credentials.Hide(value, [.. Credentials.Find(value), .. PathKeys.FindAtStart(value)]);
 
-    private static string HideInTag(string name, string value) => Credentials.IsName(name) ? HideCredentials(name, value) : HideNamed(value);
+    private static string HideInTag(string name, string value) =>
+        Credentials.IsName(name) ? HideCredentials(name, value) : HideNamed(value);
 
     private static string HideCredentials(string name, string value, string[] secrets) =>
         secrets.Contains(value) ? Credentials.Hidden : HideCredentials(name, value);

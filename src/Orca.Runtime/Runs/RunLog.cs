@@ -85,7 +85,7 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
         }
     }
 
-    /// <summary>Replaces all intervals with their checkpoint once the report is stored, because the store keeps the log for a day.</summary>
+    /// <summary>Replaces all intervals with their checkpoint once the report is stored, because the log stays for a day.</summary>
     public async Task ShrinkAsync(Checkpoint last, CancellationToken ct)
     {
         await DisposeAsync();
@@ -108,8 +108,23 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
     /// <summary>Reads the checkpoint, if there is one, and the intervals after it.</summary>
     public async Task<(Checkpoint? Checkpoint, List<ReadOnlyMemory<byte>> Intervals)> ReadIntervalsAsync(CancellationToken ct)
     {
-        var found = await ReadAsync([CheckpointEntry, FirstInterval], ct);
+        while (true)
+        {
+            var found = await ReadAsync([CheckpointEntry, FirstInterval], ct);
+            var read = await ReadIntervalsAsync(found, ct);
 
+            // A checkpoint that came meanwhile has removed intervals.
+            var later = await options.Store.ReadLaterAsync(_hash, CheckpointEntry, found.GetValueOrDefault(CheckpointEntry).Version, ct);
+            if (!later.TryGet(out var registers, out _) || registers is [])
+            {
+                return read;
+            }
+        }
+    }
+
+    private async Task<(Checkpoint?, List<ReadOnlyMemory<byte>>)> ReadIntervalsAsync(
+        Dictionary<string, Register> found, CancellationToken ct)
+    {
         // A leader that couldn't read the checkpoint has begun again with the first interval.
         if (found.TryGetValue(CheckpointEntry, out var entry) && entry.Version >= found.GetValueOrDefault(FirstInterval).Version
             && StoredResults.DecodeCheckpoint(entry.Value).TryGet(out var checkpoint, out _))

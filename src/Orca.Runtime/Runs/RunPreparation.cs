@@ -84,19 +84,10 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
             return invalid;
         }
 
-        var unknown = UnknownTests(plan, contents, pinned.Root);
         var skipped = !request.IsLedByProgram && plan.Scenarios.Any(scenario => scenario.Test == contents.Program?.Name) ? contents.LeaderCalls : [];
-        if (!unknown.IsEmpty)
+        if (UnknownTests(plan, contents, pinned.Root).AddRange(RefuseSkipped(skipped, pinned.Root)) is { IsEmpty: false } refusals)
         {
-            return unknown;
-        }
-
-        if (skipped.Remove(TestPackageContents.ResultsCall) is [_, ..] needed)
-        {
-            return new Problem($"{pinned.Root.Id} needs its {string.Join(" and ", needed)}, which can't run when it starts as a package.")
-            {
-                Advice = "Start the file itself with 'orca run', or move that code into a test class that implements ISwarmSetup.",
-            };
+            return refusals;
         }
 
         var prepared = Finish(plan, pinned, request.Drones, skipped);
@@ -244,6 +235,16 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
         ];
     }
 
+    private static ImmutableArray<Problem> RefuseSkipped(ImmutableArray<string> skipped, PackageVersion package)
+    {
+        var needed = skipped.Remove(TestPackageContents.ResultsCall);
+        var problem = new Problem($"{package.Id} needs its {string.Join(" and ", needed)}, which can't run when it starts as a package.")
+        {
+            Advice = "Start the file itself with 'orca run', or move that code into a test class that implements ISwarmSetup.",
+        };
+        return needed.IsEmpty ? [] : [problem];
+    }
+
     private PreparedRun Finish(RunPlan plan, PackageLock pinned, int? drones, ImmutableArray<string> skipped)
     {
         if (!skipped.IsEmpty)
@@ -340,8 +341,11 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
         var shown = Redaction.HideCredentials(plan) with { Package = new(pinned.Root.Id, pinned.Root.Version) };
 
         // A host's rules decide on this target. Masking can change where an address leads, as in /a/token=x/../../b.
-        return plan.Target is { } real && (real.Authority, real.AbsolutePath) != (shown.Target!.Authority, shown.Target.AbsolutePath)
+        return plan.Target is { } real
+            && (real.Authority, HideKeys(real.AbsolutePath)) != (shown.Target!.Authority, shown.Target.AbsolutePath)
             ? shown with { Target = new($"{real.Scheme}://{real.Authority}/") }
             : shown;
+
+        static string HideKeys(string path) => Credentials.Hide(path, PathKeys.FindAtStart(path));
     }
 }

@@ -29,7 +29,7 @@ internal sealed class RequestTranslator(IReadOnlyList<RequestTemplate> requests)
         {
             Number = number,
             Endpoint = request.Url.Any(part => part.Secret is not null) ? null : OpenEndpoint.Of(request, target)?.Name,
-            Headers = [.. request.Headers.Select(header => new NamedValue(header.Name, Translate(header)))],
+            Headers = [.. request.ListHeaders(isForTarget: true).Select(header => new NamedValue(header.Name, Translate(header)))],
         };
     }
 

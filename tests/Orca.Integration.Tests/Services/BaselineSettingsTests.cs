@@ -103,6 +103,8 @@ public sealed class BaselineSettingsTests : IDisposable
     [InlineData("appsettings.json", """{ "ConnectionString": "DB" }""", "ConnectionString")]
     [InlineData("appsettings.json", """{ "Store": { "File": "DB.sqlite" } }""", "Store__File")]
     [InlineData(".env", "PGHOST=localhost\nPGDATABASE=DB", "PGDATABASE")]
+    [InlineData(".env", "STAGE=DB\rNAME=shop_$STAGE\rDATABASE_PATH=/data/${NAME}.db", "STAGE")]
+    [InlineData("appsettings.json", """{ "Cache": "DB:6379,defaultDatabase=5" }""", "Cache")]
     [InlineData("app.config", """<connectionStrings><add name="Shop" connectionString="Server=DB" /></connectionStrings>""", "Shop")]
     public async Task ChooseAsync_CommittedConnectionString_StopsACommandUnlessItIsReplaced(string name, string text, string variable)
     {
@@ -191,12 +193,14 @@ public sealed class BaselineSettingsTests : IDisposable
     [InlineData("src/appsettings.json", """{ "PageSize": 2000, "ConnectionStrings": { "shop": "team" } }""", false)]
     [InlineData("src/appsettings.json", """{ "ConnectionStrings": { "Shop": "team", "Cache": "localhost" } }""", false)]
     [InlineData("compose.yaml", "db:\n  image: postgres:17", false)]
+    [InlineData("src/appsettings.Development.json", """{ "Payments": { "SandboxUrl": "https://new.test" } }""", false)]
     [InlineData("src/appsettings.json", "{}", true)]
     [InlineData("src/appsettings.Development.json", """{ "ConnectionStrings": { "Shop": "test" } }""", true)]
     [InlineData(".env", "ConnectionStrings__Shop=test", true)]
     public async Task ChooseAsync_CommittedChange_StopsOnlyIfTheBaselineHasAnotherDatabase(string name, string text, bool stops)
     {
         _repository.Write("compose.yaml", "db:\n  image: postgres:16");
+        _repository.Write(".env", "Payments__SandboxUrl=https://old.test");
         await BranchAsync("src/appsettings.json", TeamDatabase, $"{TeamDatabase} ");
         await _repository.CommitAsync(name, text);
 

@@ -35,6 +35,14 @@ public sealed class CredentialHeadersTests
             GET {{link.response.headers.Location}}
 
             ###
+            GET {{link.response.headers.Location}}
+            {{{header}}}: written
+
+            ###
+            GET {{{target.Address()}}}own
+            X-Auth-Token: written
+
+            ###
             GET {{{second.Address()}}}named
 
             ###
@@ -48,11 +56,15 @@ public sealed class CredentialHeadersTests
         Assert.Equal(
             [
                 "target/here given all", "target/away given all", "second/redirected  all", "target/link given all",
-                "second/redirected  all", "second/named  all", "second/own written all",
+                "second/redirected  all", "second/redirected written all", "target/own given all written", "second/redirected  all",
+                "second/named  all", "second/own written all",
             ],
             log);
 
-        void Note(string server, HttpContext context) =>
-            log.Enqueue($"{server}{context.Request.Path} {context.Request.Headers[header]} {context.Request.Headers["X-Team"]}");
+        void Note(string server, HttpContext context)
+        {
+            var headers = context.Request.Headers;
+            log.Enqueue($"{server}{context.Request.Path} {headers[header]} {headers["X-Team"]} {headers["X-Auth-Token"]}".TrimEnd());
+        }
     }
 }

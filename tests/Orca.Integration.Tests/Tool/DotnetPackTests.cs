@@ -79,14 +79,16 @@ public sealed class DotnetPackTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "data/.asked data/a/b/c.txt data/settings.json data/users.csv shared.txt wanted.txt")]
-    [InlineData("false", "data/.asked data/a/b/c.txt data/settings.json data/users.csv shared.txt wanted.txt")]
-    [InlineData("true", "data/.asked data/a/b/c.txt data/of-core.csv data/settings.json data/users.csv other.txt shared.txt wanted.txt")]
-    public async Task Pack_ItemsAndTheProperty_HasExactlyTheFilesOfTheRuleOnce(string property, string expected)
+    [InlineData("", "")]
+    [InlineData("false", "")]
+    [InlineData("true", " data/.env data/of-core.csv other.txt")]
+    public async Task Pack_ItemsAndTheProperty_HasExactlyTheFilesOfTheRuleOnce(string property, string more)
     {
+        const string Always = "Client.dll Core.dll Load.dll data/.asked data/.hidden/asked data/a/b/c.txt data/protein.pdb "
+            + "data/settings.json data/users.csv shared.txt wanted.txt";
         const string Files = "Core/data/signing-key.pem Core/data/of-core.csv Core/shared.txt Load/data/users.csv Load/data/private.csv "
             + "Load/data/.env Load/data/.asked Load/data/.git/config Load/data/a/b/c.txt Load/data/settings.json Load/data/local.json "
-            + "Load/wanted.txt Load/refused.txt Load/other.txt Load/libsecret.so";
+            + "Load/wanted.txt Load/refused.txt Load/other.txt Load/libsecret.so Load/data/.hidden/asked Load/data/protein.pdb";
         Array.ForEach(Files.Split(' '), file => _folder.Write(file, "text"));
         WriteProject("Core", "<IsPackable>false</IsPackable>", """
             <None Update="data/*;*.txt" CopyToOutputDirectory="PreserveNewest" />
@@ -96,12 +98,13 @@ public sealed class DotnetPackTests : IDisposable
 
         var (_, files, _) = await PackAsync($"<OrcaPackCopiedFiles>{property}</OrcaPackCopiedFiles>", """
             <ProjectReference Include="../Client/Client.csproj" />
-            <None Remove="data/*.json" /><Content Include="data/*.json" /><None Update="*.txt;*.so" CopyToOutputDirectory="Always" />
+            <None Remove="data/*.json" /><Content Include="data/*.json;orca.json" />
+            <None Update="*.txt;*.so" CopyToOutputDirectory="Always" />
             <None Update="data/private.csv;refused.txt;*.so" Pack="false" /><Content Update="data/local.json" Pack="false" />
-            <None Update="data/.asked;wanted.txt" Pack="true" />
+            <None Update="data/.asked;data/.hidden/asked;wanted.txt" Pack="true" />
             """);
 
-        Assert.Equal(["Client.dll", "Core.dll", "Load.dll", .. expected.Split(' ')], files.Except([PackedLists.References]));
+        Assert.Equal((Always + more).Split(' ').Order(StringComparer.Ordinal), files.Except([PackedLists.References]));
         using var package = new PackageArchiveReader(_folder.At("Load.1.0.0.nupkg"));
         Assert.Distinct(package.GetFiles());
         Assert.DoesNotContain(package.GetFiles(), file => file.StartsWith("content", StringComparison.Ordinal));
@@ -116,7 +119,8 @@ public sealed class DotnetPackTests : IDisposable
         TestPackage.Library("Outer").Depends("Inner", "1.0.0").WriteTo(_folder.At("feed"));
 
         await PackAsync("", $"""
-            <PackageReference Include="Outer" Version="1.0.0" /><PackageReference Include="Inner" Version="1.0.0" ExcludeAssets="{assets}" />
+            <PackageReference Include="Outer" Version="1.0.0" />
+            <PackageReference Include="Inner" Version="1.0.0" ExcludeAssets="{assets}" />
             """);
 
         using var package = new PackageArchiveReader(_folder.At("Load.1.0.0.nupkg"));
@@ -132,7 +136,8 @@ public sealed class DotnetPackTests : IDisposable
             "Load",
             $"{properties}<OrcaPlanCheck>{check}</OrcaPlanCheck>",
             items,
-            $"""<Import Project="{imports}.props" /><Import Project="{imports}.targets" />""");
+            $"""<Import Project="{imports}.targets" />""",
+            $"""<Import Project="{imports}.props" />""");
 
         var (exitCode, text) =
             await DotnetCommand.RunAsync(["pack", project, "--output", _folder.Path], TestContext.Current.CancellationToken);
@@ -146,8 +151,9 @@ public sealed class DotnetPackTests : IDisposable
         return (text, [.. files.Order(StringComparer.Ordinal)], [.. dependencies.Order(StringComparer.Ordinal)]);
     }
 
-    private string WriteProject(string name, string properties, string items, string imports = "") => _folder.Write($"{name}/{name}.csproj", $"""
-        <Project Sdk="Microsoft.NET.Sdk">
+    private string WriteProject(string name, string properties, string items, string imports = "", string first = "") =>
+        _folder.Write($"{name}/{name}.csproj", $"""
+        <Project Sdk="Microsoft.NET.Sdk">{first}
           <PropertyGroup><TargetFramework>net10.0</TargetFramework>{properties}</PropertyGroup><ItemGroup>{items}</ItemGroup>{imports}
         </Project>
         """);

@@ -118,7 +118,8 @@ public sealed class IndependentRunsTests : IDisposable
             $"test/data/users.csv {run[0]}{run}", $"test/result.txt {run}", $"test/state.txt 0{run}",
         ],
         Directory.GetFiles(folder, "*", SearchOption.AllDirectories)
-            .Select(file => $"{Path.GetRelativePath(folder, file).Replace('\\', '/')} {File.ReadAllText(file)}").Order(StringComparer.Ordinal));
+            .Select(file => $"{Path.GetRelativePath(folder, file).Replace('\\', '/')} {File.ReadAllText(file)}")
+                .Order(StringComparer.Ordinal));
 
     private async Task<OrcaProcess> RunAsync(string run, string options)
     {

@@ -84,7 +84,8 @@ public sealed class RunOptionsTests : IDisposable
         await using var target = await RecordingTarget.StartAsync();
         _folder.Write("nuget.config", "<configuration><packageSources><clear /></packageSources></configuration>");
         var program = CompiledProgram.Create(_folder, Source.Replace(".RunAsync()", $".{call}(ct => Task.CompletedTask).RunAsync()"));
-        new TestPackage("load").File("lib/net10.0/load.dll", File.ReadAllBytes(program)).File("orca.json", Plan).WriteTo(_folder.At("feed"));
+        new TestPackage("load").File("lib/net10.0/load.dll", File.ReadAllBytes(program)).File("orca.json", Plan)
+            .WriteTo(_folder.At("feed"));
 
         var ended = await OrcaProcess.RunAsync(_folder.Path, $"run load@1.0.0 -t {target.Url} -f feed --cache cache".Split(' '));
 

@@ -113,7 +113,8 @@ public sealed class ApplicationFolderTests : IDisposable
             Test.File("lib/net10.0/Acme.Tests.runtimeconfig.json", settings),
             TestPackage.Library("Lib").File(own, "x").File("runtimes/rhel-x64/native/libother.so", "x"));
 
-        Assert.Equal(usesGraph == "true" ? ["libfast.so"] : [], List(folder).Where(file => file.EndsWith(".so", StringComparison.Ordinal)));
+        Assert.Equal(usesGraph == "true" ? ["libfast.so"] : [],
+            List(folder).Where(file => file.EndsWith(".so", StringComparison.Ordinal)));
     }
 
     private static RunFolder Create(InstalledPackage installed) =>

@@ -46,10 +46,11 @@ public sealed class LoadedTestPackageTests : IDisposable
 
         var parameters = Workshop.Good(Parameters.Build(plan.Scenarios[0], plan, new Dictionary<string, string>(), read.Add));
 
-        Assert.Equal("home", Assert.Single(parameters.GetChildren()).Value);
+        Assert.Equal("home", parameters["page"]);
         Assert.Empty(read);
         Assert.Contains("the secret 'shop-admin'", Assert.Throws<InvalidOperationException>(() => parameters["Admin"]).Message);
         Assert.Contains("Orca:Secrets:shop-admin", Assert.Single(read).Advice);
+        Assert.Throws<InvalidOperationException>(() => parameters.GetChildren().Select(child => child.Value).ToList());
     }
 
     [Fact]

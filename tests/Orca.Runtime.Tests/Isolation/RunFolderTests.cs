@@ -34,7 +34,8 @@ public sealed class RunFolderTests : IDisposable
 
         var files = kept is null ? [] : Directory.GetFiles(kept, "*", SearchOption.AllDirectories);
         Assert.Equal(written.Order(), files.Where(file => Path.GetFileName(file) != PackageCache.RunMarker).Order());
-        Assert.Equal(written.Count > 0, Workshop.GetRunFolders(Cache).Any(folder => run.Folder.StartsWith(folder, StringComparison.Ordinal)));
+        Assert.Equal(written.Count > 0,
+            Workshop.GetRunFolders(Cache).Any(folder => run.Folder.StartsWith(folder, StringComparison.Ordinal)));
     });
 
     [Fact]
@@ -52,24 +53,33 @@ public sealed class RunFolderTests : IDisposable
     [Fact]
     public void KeepBelow_RunsHaveWrittenTooMuch_RemovesTheOldestThatHasEnded()
     {
-        var (running, older, newer) = (Write(hoursAgo: 3), Write(hoursAgo: 2), Write(hoursAgo: 1));
-        older.Close();
-        newer.Close();
-        var later = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(1));
+        RunFolder[] runs = [Write(), Write(), Write()];
+        runs[1].Close();
+        runs[2].Close();
+        File.SetLastWriteTimeUtc(Path.GetFullPath($"../../../{PackageCache.RunMarker}", runs[1].Folder), DateTime.UnixEpoch);
 
-        using var staging = new StagingFolder(Cache);
-        new CacheEviction(new(Cache), later, NullLogger.Instance).KeepBelow(2_500, staging);
+        Evict(2_500, TimeSpan.FromDays(1));
+        Assert.Equal([true, false, true], runs.Select(run => Directory.Exists(run.Folder)));
 
-        Assert.Equal([true, false, true], ((RunFolder[])[running, older, newer]).Select(run => Directory.Exists(run.Folder)));
-        running.Close();
+        // However long ago its test wrote them, the files of a run that has just ended stay.
+        runs[0].Close();
+        Evict(0, TimeSpan.Zero);
+        Assert.Equal([true, false, true], runs.Select(run => Directory.Exists(run.Folder)));
 
-        RunFolder Write(int hoursAgo)
+        RunFolder Write()
         {
             var run = new RunFolder(Cache, "run");
             var file = Path.Combine(run.Folder, "ids.txt");
             File.WriteAllBytes(file, new byte[1_000]);
-            File.SetLastWriteTimeUtc(file, TimeProvider.System.GetUtcNow().AddHours(-hoursAgo).UtcDateTime);
+            File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
             return run;
+        }
+
+        void Evict(long limit, TimeSpan later)
+        {
+            using var staging = new StagingFolder(Cache);
+            var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow() + later);
+            new CacheEviction(new(Cache), clock, NullLogger.Instance).KeepBelow(limit, staging);
         }
     }
 }

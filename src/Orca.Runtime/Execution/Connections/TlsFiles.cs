@@ -89,9 +89,14 @@ internal static class TlsFiles
             throw new CryptographicException("Its key has OpenSSL's older encryption. Convert it with 'openssl pkcs8 -topk8'.");
         }
 
-        return key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
-            ? X509Certificate2.CreateFromEncryptedPemFile(file, password ?? throw new CryptographicException("Its key has a password."), keyFile)
-            : X509Certificate2.CreateFromPemFile(file, keyFile);
+        if (!key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal))
+        {
+            return X509Certificate2.CreateFromPemFile(file, keyFile);
+        }
+
+        return password is null
+            ? throw new CryptographicException("Its key has a password.")
+            : X509Certificate2.CreateFromEncryptedPemFile(file, password, keyFile);
     }
 
     private static SslStreamCertificateContext ReadClient(string file, string keyFile, string? password)

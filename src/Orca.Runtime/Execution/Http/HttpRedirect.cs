@@ -2,13 +2,16 @@ using System.Net;
 
 namespace Orca.Execution.Http;
 
-/// <summary>Follows redirects as curl and browsers do (RFC 9110, section 15.4).</summary>
+/// <summary>Follows redirects by RFC 9110, section 15.4, which advises dropping all credentials at another origin.</summary>
 internal static class HttpRedirect
 {
-    private static readonly string[] OriginHeaders = ["Authorization", "Proxy-Authorization", "Cookie", "Host"];
-
     /// <summary>Returns whether a header must not reach another origin than the one that it was set for.</summary>
-    public static bool IsForOneOrigin(string header) => OriginHeaders.Contains(header, StringComparer.OrdinalIgnoreCase);
+    public static bool IsForOneOrigin(string header) =>
+        header.Equals("Host", StringComparison.OrdinalIgnoreCase) || Credentials.IsName(header);
+
+    /// <summary>Lists the headers that a request loses in a redirect to another origin.</summary>
+    public static List<(string Name, string Value)> ListLost(HttpRequestMessage request) =>
+        [.. request.Headers.NonValidated.Where(header => IsForOneOrigin(header.Key)).Select(header => (header.Key, $"{header.Value}"))];
 
     /// <summary>Returns the address that a response redirects to, or null if it names none that HTTP can reach.</summary>
     public static Uri? Destination(Uri from, HttpResponseMessage response)
@@ -27,7 +30,7 @@ internal static class HttpRedirect
     {
         if (!Origins.AreSame(request.RequestUri!, to))
         {
-            Array.ForEach(OriginHeaders, header => request.Headers.Remove(header));
+            ListLost(request).ForEach(header => request.Headers.Remove(header.Name));
         }
 
         request.RequestUri = to;

@@ -16,7 +16,7 @@ internal sealed class RecentRequests(UserHttp http)
     private ImmutableArray<Request> _failed = [];
     private int _added;
     private bool _hasRedirected;
-    private (string? Authorization, string? Cookie) _ofOtherOrigin;
+    private ImmutableArray<(string Name, string Value)> _ofOtherOrigin = [];
 
     private Func<IEnumerable<string>> WithoutCookies => field ??= () => FindSecrets(withCookies: false);
 
@@ -47,17 +47,15 @@ internal sealed class RecentRequests(UserHttp http)
 
         if (!Origins.AreSame(request.RequestUri!, to))
         {
-            _ofOtherOrigin = (Header("Authorization") ?? _ofOtherOrigin.Authorization, Header("Cookie") ?? _ofOtherOrigin.Cookie);
+            _ofOtherOrigin = [.. HttpRedirect.ListLost(request).Union(_ofOtherOrigin).Take(MostFailed)];
         }
-
-        string? Header(string name) => request.Headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
     }
 
     public void Clear()
     {
         if (_added != 0 || !_failed.IsEmpty)
         {
-            (_ring, _failed, _added, _hasRedirected, _ofOtherOrigin) = (default, [], 0, false, default);
+            (_ring, _failed, _added, _hasRedirected, _ofOtherOrigin) = (default, [], 0, false, []);
         }
     }
 
@@ -92,7 +90,7 @@ internal sealed class RecentRequests(UserHttp http)
 
         // Only bodies of bytes are read again, because others run the test's code.
         Request[] requests = [new(request.RequestUri, request.Headers, null), .. _ring, .. _failed];
-        return () => FindSecrets(withCookies: true, requests.Select(one => one with { Body = one.Body as ByteArrayContent }), default);
+        return () => FindSecrets(withCookies: true, requests.Select(one => one with { Body = one.Body as ByteArrayContent }), []);
     }
 
     private static bool HasLongBody(HttpRequestMessage request) =>
@@ -118,7 +116,7 @@ internal sealed class RecentRequests(UserHttp http)
         FindSecrets(withCookies, [own, .. _ring, .. _failed], _ofOtherOrigin);
 
     private HashSet<string> FindSecrets(bool withCookies, IEnumerable<Request> requests,
-        (string? Authorization, string? Cookie) ofOtherOrigin)
+        ImmutableArray<(string Name, string Value)> ofOtherOrigin)
     {
         var secrets = new RequestSecrets(withCookies);
         foreach (var request in requests.Distinct())
@@ -129,8 +127,11 @@ internal sealed class RecentRequests(UserHttp http)
             }
         }
 
-        secrets.AddHeader("Authorization", ofOtherOrigin.Authorization ?? "");
-        secrets.AddHeader("Cookie", ofOtherOrigin.Cookie ?? "");
+        foreach (var (name, value) in ofOtherOrigin)
+        {
+            secrets.AddHeader(name, value);
+        }
+
         secrets.Add(http.Login?.Account?.Password ?? "");
         foreach (var typed in http.TypedSecrets)
         {

@@ -39,6 +39,13 @@ internal sealed record RequestTemplate(string Name, string Method, RequestPart[]
         _ => (new Version(Version, 0), VersionPolicy ?? HttpVersionPolicy.RequestVersionExact),
     };
 
+    /// <summary>Lists the headers for one server. A credential from the command line replaces the file's only for the target.</summary>
+    public HeaderTemplate[] ListHeaders(bool isForTarget)
+    {
+        var given = Headers.Where(header => header.IsForTarget).Select(header => header.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return [.. Headers.Where(header => !given.Contains(header.Name) || header.IsForTarget == isForTarget)];
+    }
+
     public IEnumerable<Formula> GetFormulas() => HandlerAction.Flatten(Handler).SelectMany(action => action.Value?.Flatten() ?? []);
 
     public IEnumerable<RequestPart> GetParts() => Url.Concat(Headers.SelectMany(header => header.Value)).Concat(Body)

@@ -223,14 +223,15 @@ internal class RequestsTest : ITestWithoutCode
             FollowsRedirects = !template.IgnoresRedirects,
             UsesCookies = !template.IgnoresCookies,
             NeedsBody = prepared.ReadsBody,
-            OnRedirect = prepared.HeadersForTarget is [] ? null : prepared.OnRedirect ??= GuardRedirects(prepared.HeadersForTarget),
         };
         if (template.GetVersion() is { } version)
         {
             (request.Version, request.VersionPolicy) = version;
         }
 
-        foreach (var header in template.Headers)
+        // An address from a response can lead to any server.
+        var isForTarget = !prepared.HasGivenCredentials || Origins.AreSame(new(_origin!, request.RequestUri!), _origin!);
+        foreach (var header in isForTarget ? prepared.HeadersForTarget : template.ListHeaders(isForTarget))
         {
             var text = string.Concat(header.Value.Select(getText));
             var value = header.IsBasic ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(text))}" : text.ReplaceLineEndings(" ");
@@ -240,19 +241,7 @@ internal class RequestsTest : ITestWithoutCode
             }
         }
 
-        RemoveElsewhere(request, prepared.HeadersForTarget);
         return request;
-    }
-
-    private Action<UserRequest> GuardRedirects(string[] headers) => request => RemoveElsewhere(request, headers);
-
-    // An address from a response, or a redirect, can lead to any server.
-    private void RemoveElsewhere(UserRequest request, string[] headers)
-    {
-        if (headers is [_, ..] && request.RequestUri is { } address && !Origins.AreSame(new(_origin!, address), _origin!))
-        {
-            Array.ForEach(headers, name => request.Headers.Remove(name));
-        }
     }
 
     private Uri CreateAddress(Prepared prepared, Func<RequestPart, string> getText)
@@ -313,7 +302,9 @@ internal class RequestsTest : ITestWithoutCode
             Wanted.Any(part => part.Kind != PartKind.ResponseHeader)
                 || Template.Reads(Operation.Body) || Template.Reads(Operation.BodyText);
 
-        public string[] HeadersForTarget { get; } = [.. Template.Headers.Where(header => header.IsForTarget).Select(header => header.Name)];
+        public HeaderTemplate[] HeadersForTarget { get; } = Template.ListHeaders(isForTarget: true);
+
+        public bool HasGivenCredentials { get; } = Template.Headers.Any(header => header.IsForTarget);
 
         public bool ReadsSentBody { get; } = Template.Reads(Operation.SentBody);
 
@@ -327,8 +318,6 @@ internal class RequestsTest : ITestWithoutCode
         public EventStreams Events { get; } = new();
 
         public Uri? FixedAddress { get; set; }
-
-        public Action<UserRequest>? OnRedirect { get; set; }
 
         public OpenEndpoint? FindEndpoint(Uri target) => (_endpoint ??= new(OpenEndpoint.Of(Template, target))).Value;
     }

@@ -49,6 +49,10 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
     /// <inheritdoc cref="SetUpClient.CloseAsync"/>
     public Task CloseHttpAsync() => _client?.CloseAsync() ?? Task.CompletedTask;
 
+    /// <summary>Lists the parameters that Orca has added. Reading one of the test's fails if it is a missing secret.</summary>
+    public static IEnumerable<KeyValuePair<string, string?>> ListOrcasOwn(IConfiguration parameters) =>
+        parameters.GetSection(Redaction.PrivatePrefix.TrimEnd(':')).AsEnumerable();
+
     public override void Share<T>(string name, T value)
     {
         if (load is not null)
@@ -58,7 +62,7 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
 
         lock (_shared)
         {
-            var (key, text) = SetUpValues.Create(name, value, Parameters.AsEnumerable());
+            var (key, text) = SetUpValues.Create(name, value, ListOrcasOwn(Parameters));
             options.Share(key, text);
         }
     }
