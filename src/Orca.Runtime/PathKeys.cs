@@ -94,7 +94,7 @@ internal static partial class PathKeys
 
     // Such as getTop10Products: words with a vowel and with capitals between them, and at most two numbers.
     [GeneratedRegex(
-        @"^(?=.*[a-z]\d*[A-Z])(?!(\D*\d+(?!\d)){3})(?>[A-Z]?(?=[a-z]*[aeiouy]|(?<=[AEIOU]))[a-z]{2,}|[Vv]?\d+|[-_])+$", Options)]
+        @"^(?=.*[a-z][\d_-]*[A-Z])(?!(\D*\d+(?!\d)){3})(?>[A-Z]?(?=[a-z]*[aeiouy]|(?<=[AEIOU]))[a-z]{2,}|[Vv]?\d+|[-_])+$", Options)]
     private static partial Regex Words();
 
     [GeneratedRegex("^" + Segments, Options)]
