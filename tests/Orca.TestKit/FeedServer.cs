@@ -28,7 +28,7 @@ internal sealed class FeedServer : IAsyncDisposable
         _app = builder.Build();
         _app.Run(ServeAsync);
         _app.Start();
-        _base = $"{_app.Urls.Single()}/{Guid.NewGuid():n}/";
+        _base = $"{_app.Urls.Single()}/feed-{Guid.NewGuid()}/";
     }
 
     public string Index => _base + "index.json";

@@ -112,8 +112,12 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
         {
             var found = await ReadAsync([CheckpointEntry, FirstInterval], ct);
             var read = await ReadIntervalsAsync(found, ct);
+            if (found.Count == 0 || read.Intervals.Count % PageSize > 0)
+            {
+                return read;
+            }
 
-            // A checkpoint that came meanwhile has removed intervals.
+            // A checkpoint that came meanwhile removes intervals, in the same pages in which they are read.
             var later = await options.Store.ReadLaterAsync(_hash, CheckpointEntry, found.GetValueOrDefault(CheckpointEntry).Version, ct);
             if (!later.TryGet(out var registers, out _) || registers is [])
             {
@@ -122,7 +126,7 @@ internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16
         }
     }
 
-    private async Task<(Checkpoint?, List<ReadOnlyMemory<byte>>)> ReadIntervalsAsync(
+    private async Task<(Checkpoint? Checkpoint, List<ReadOnlyMemory<byte>> Intervals)> ReadIntervalsAsync(
         Dictionary<string, Register> found, CancellationToken ct)
     {
         // A leader that couldn't read the checkpoint has begun again with the first interval.

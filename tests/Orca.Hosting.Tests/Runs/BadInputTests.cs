@@ -44,7 +44,7 @@ public sealed class BadInputTests : IDisposable
     [Trait("Duration", "Slow")]
     public async Task Run_UnavailableFeed_ReturnsOneProblem()
     {
-        var address = $"http://127.0.0.1:{Ports.Free()}/{Guid.NewGuid()}/index.json";
+        var address = $"http://127.0.0.1:{Ports.Free()}/feed-{Guid.NewGuid()}/index.json";
         _shop.Configure($"<add key=\"ours\" value=\"{address}\" allowInsecureConnections=\"true\" />");
 
         await AssertBadInputAsync(

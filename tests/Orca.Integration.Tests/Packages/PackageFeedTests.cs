@@ -64,7 +64,7 @@ public sealed class PackageFeedTests : IDisposable
     [Fact]
     public async Task ResolveAsync_FeedThatIsDown_IsNamedWithoutItsCredentials()
     {
-        _shop.Configure($"<add key=\"web\" value=\"http://user:s3cret@127.0.0.1:{Ports.Free()}/{Guid.NewGuid():n}/index.json\" allowInsecureConnections=\"true\" />");
+        _shop.Configure($"<add key=\"web\" value=\"http://user:s3cret@127.0.0.1:{Ports.Free()}/feed-{Guid.NewGuid()}/index.json\" allowInsecureConnections=\"true\" />");
 
         var problem = await _shop.ProblemOfResolvingAsync("Acme.Tests");
 
@@ -182,7 +182,7 @@ public sealed class PackageFeedTests : IDisposable
     {
         _shop.Add(TestPackage.WithTest("Acme.Tests"));
         var pinned = await _shop.ResolveAsync("Acme.Tests");
-        var index = $"http://127.0.0.1:{Ports.Free()}/{Guid.NewGuid():n}/index.json";
+        var index = $"http://127.0.0.1:{Ports.Free()}/feed-{Guid.NewGuid()}/index.json";
         _shop.Configure($"<add key=\"web\" value=\"{index}\" allowInsecureConnections=\"true\" />");
 
         var problem = Workshop.OnlyProblem(await _shop.TryInstallAsync(pinned, _shop.Drone("drone") with { ExtraFeeds = [] }));
@@ -227,7 +227,7 @@ public sealed class PackageFeedTests : IDisposable
     {
         _shop.Add(TestPackage.WithTest("Acme.Tests"));
         var pinned = await _shop.ResolveAsync("Acme.Tests");
-        _shop.Configure($"<add key=\"web\" value=\"http://127.0.0.1:{Ports.Free()}/{Guid.NewGuid():n}/index.json\" allowInsecureConnections=\"true\" /><add key=\"mine\" value=\"{_shop.Feed}\" />");
+        _shop.Configure($"<add key=\"web\" value=\"http://127.0.0.1:{Ports.Free()}/feed-{Guid.NewGuid()}/index.json\" allowInsecureConnections=\"true\" /><add key=\"mine\" value=\"{_shop.Feed}\" />");
 
         await _shop.InstallAsync(pinned, _shop.Drone("drone") with { ExtraFeeds = [] });
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.IO.Pipes;
 using Microsoft.Extensions.Logging;
+using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers.Child;
@@ -20,6 +21,8 @@ public sealed class ChildSessionTests
             public ValueTask TearDownAsync(LoadTestContext context, CancellationToken ct) { Console.WriteLine("over"); return default; }
             """));
         var pinned = await shop.ResolveAsync("Acme.Tests");
+        var installed = await shop.InstallAsync(pinned);
+        var folder = Workshop.Good(ApplicationFolder.Create(installed, Workshop.Good(TestPackageContents.Read(installed)), "run"));
         using var toChild = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
         using var fromChild = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);
         var start = Workshop.Good(ChildHost.Find()).CreateStartInfo(toChild.GetClientHandleAsString(), fromChild.GetClientHandleAsString(), ChildEnvironment.Default, null);
@@ -37,6 +40,7 @@ public sealed class ChildSessionTests
             Plan = Plan,
             Lock = PackageLockJson.Write(pinned),
             CacheFolder = shop.Cache,
+            TestFolder = folder.Folder,
             Secrets = new Dictionary<string, string>(),
             Targets = [],
             LogLevel = LogLevel.None,
