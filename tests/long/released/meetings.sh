@@ -13,6 +13,14 @@ ends() {
 }
 
 protocol_of() { if [ "$1" = "$today" ]; then echo 3; else echo 2; fi; }
+
+# Every other request of the recorded package gets a 404 that it doesn't expect. Since 3.0, exactly those fail.
+thresholds_of() {
+  local errors='"visit errors < 1%"'
+  [ "$1" != "$today" ] || errors='"visit http.errors >= 50%", "visit http.errors <= 50%", "visit/home errors < 1"'
+  echo "thresholds=[$errors, \"visit checks > 99%\"]"
+}
+
 describe() { echo "Orca $1 with protocol version $(protocol_of "$1")"; }
 
 # cannot_join OWN-VERSION OTHER-VERSION, other_run OWN-VERSION OTHER-VERSION: print what a refusal must say.
@@ -40,7 +48,8 @@ lists_drones() { ends 0 orca_of "$1" drones --redis "$redis" --swarm "$3" && say
 
 # uses_own_drones VERSION: the swarm also has two drones of the other version.
 uses_own_drones() {
-  passes orca_of "$1" run "$recorded" --redis "$redis" --swarm mixed --quorum 2 --target "$target" --set "$limits" &&
+  passes orca_of "$1" run "$recorded" --redis "$redis" --swarm mixed --quorum 2 --target "$target" --set "$limits" \
+    --set "$(thresholds_of "$1")" &&
     jq -e --arg own "mixed-$(protocol_of "$1")-" 'all(.drones[]; .id | startswith($own))' "$work"/reports/*/report.json
 }
 
@@ -72,7 +81,7 @@ refuses_watcher() {
   start_drones "$1" "${swarm[3]}"
   rm -rf "$work/reports"
   ends 0 orca_of "$1" run "$recorded" "${swarm[@]}" --quorum 2 --target "$target" --out "$work/reports" --set "$limits" \
-    --diagnose --diagnose-process Shop && says ended.log "$mismatch" &&
+    --set "$(thresholds_of "$1")" --diagnose --diagnose-process Shop && says ended.log "$mismatch" &&
     jq -e '.diagnosis.watched | all(contains(" on beside") | not)' "$work"/reports/*/report.json &&
     ends 2 orca_of "$1" leaks "$recorded" "${swarm[@]}" --quorum 2 --target "$target" --diagnose-process Shop &&
     says ended.log "${3:-$mismatch}"
@@ -85,7 +94,7 @@ check_meetings() {
   name=mixed-2 start_drones "$old" mixed
   name=mixed-3 start_drones "$today" mixed
   check "a package of $release runs on today's drones" \
-    passes orca run "$recorded" --redis "$redis" --quorum 2 --target "$target" --set "$limits"
+    passes orca run "$recorded" --redis "$redis" --quorum 2 --target "$target" --set "$limits" --set "$(thresholds_of "$today")"
   check "today's leader and drones of $release refuse each other" refuses_drones "$today" "$old" old
   check "a leader of $release and today's drones refuse each other" refuses_drones "$old" "$today" default
   check "today's tool names drones of $release" lists_drones "$today" "$old" old

@@ -116,6 +116,9 @@ mixes() {
   local file
   file="$(mktemp -d mixed.XXXXXX)/load.cs"
   { printf '#:%s\n' "${@:2}" 'property PublishAot=false' && echo 'using Orca;' && sed 1d options/load.cs; } >"$file"
+
+  # The changelog's step for an intended status.
+  sed -i '/using var missing =/i user.Expect(404);' "$file"
   if [ "$1" = none ]; then
     : >"$work/received.txt"
     passes orca run "$file" --target "$target" --drones 2 --elastic "$recorder" --otlp "$recorder" &&
