@@ -16,9 +16,9 @@ internal sealed class FormFaults(FormPreparer preparer, StartChoices choices)
         : problem);
 
     /// <summary>Assigns a problem by its kind and its place alone.</summary>
-    public static Note Assign(Problem problem, StartForm form) => (problem.Code, problem.Where?.Split('.', '[')[0]) switch
+    public static Note Assign(Problem problem, StartForm form) => (problem.Code, FindFieldOfPlace(problem)) switch
     {
-        (_, ("target" or "quorum" or "parameters") and var field) => new(field, (problem with { Where = null }).ToString()),
+        (_, { } field) => new(field, (problem with { Where = null }).ToString()),
         (ProblemCode.SeveralStages, _) => new("for", "The plan has several stages. Fill in the load too, or leave this empty."),
         (ProblemCode.UnknownEnvironment, _) when form.Environment.Length == 0 => new("environment", problem.ToString()),
         (ProblemCode.UnknownEnvironment, _) => new("environment", $"The plan has no environment '{form.Environment}'. {problem.Advice}"),
@@ -75,8 +75,11 @@ internal sealed class FormFaults(FormPreparer preparer, StartChoices choices)
         return new("parameters", $"The test has no parameter '{shown}'. {advice} To add one, write parameters.{shown}=… under Settings.");
     }
 
-    private static bool CanBeOfField(Problem problem) => problem is { IsTemporary: false, Code: ProblemCode.None }
-        && problem.Where?.Split('.', '[')[0] is not ("target" or "quorum" or "parameters");
+    private static bool CanBeOfField(Problem problem) =>
+        problem is { IsTemporary: false, Code: ProblemCode.None } && FindFieldOfPlace(problem) is null;
+
+    private static string? FindFieldOfPlace(Problem problem) =>
+        problem.Where?.Split('.', '[')[0] is ("target" or "quorum" or "parameters") and var field ? field : null;
 
     // Code reads the key 'shop:items:0' by any of its parts.
     private static bool Mentions(string code, string name) =>

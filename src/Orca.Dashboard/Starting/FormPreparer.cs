@@ -63,7 +63,8 @@ internal sealed class FormPreparer(
 
     public async Task<Outcome<PreparedRun>> PrepareAsync(StartForm form, StartCheck check, CancellationToken ct)
     {
-        var (options, drones) = (check.Options, swarm.IsSwarm ? (int?)null : check.Options.Drones);
+        var options = check.Options;
+        int? drones = swarm.IsSwarm ? null : options.Drones;
         if (form.IsUrl)
         {
             return readUrl!(form.Package).TryGet(out var url, out var invalid)

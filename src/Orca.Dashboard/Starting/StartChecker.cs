@@ -157,7 +157,8 @@ internal sealed class StartChecker(
     private void Describe(Visit visit, StartForm form, StartCheck check, PreparedRun prepared)
     {
         var plan = Redaction.HideCredentials(prepared.Plan);
-        var (source, isBuiltIn) = (check.Source.File is null ? "package" : "file", BuiltInPackage.IsIn(prepared.Lock));
+        var source = check.Source.File is null ? "package" : "file";
+        var isBuiltIn = BuiltInPackage.IsIn(prepared.Lock);
         var free = swarm.Drones.Count(drone => drone is { Run: null, Mismatch: null });
         check.Notes.AddRange(
         [

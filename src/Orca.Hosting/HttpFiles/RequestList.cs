@@ -79,12 +79,13 @@ internal sealed partial class RequestList
         // The length is that of the body as it is sent.
         request = request with { Headers = [.. request.Headers.Where(header => !header.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase))] };
         request = request.Url is [{ Request: not null } or { Kind: PartKind.Captured }, ..] ? request : Locate(request);
-        if (request.Url is [{ Kind: PartKind.Text, Text: ['/', ..] }, ..])
+        var isForTarget = request.Url is [{ Kind: PartKind.Text, Text: ['/', ..] }, ..];
+        if (isForTarget)
         {
             request = request with { Headers = request.ListHeaders(isForTarget: true) };
         }
 
-        Http = connection?.AddTo(Http, isForTarget: request.Url is [{ Kind: PartKind.Text, Text: ['/', ..] }, ..]) ?? Http;
+        Http = connection?.AddTo(Http, isForTarget) ?? Http;
         CertificatePassword ??= connection?.CertificatePassword;
         var path = string.Concat(request.Url.Select(part => part is { Kind: PartKind.Text, Secret: null } ? part.Text : "{id}")).Split('?', '#')[0];
         var whole = PlainText.OneLine(request.Name.Length > 0 ? request.Name : $"{request.Method} {path}");

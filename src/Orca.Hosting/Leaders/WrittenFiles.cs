@@ -27,8 +27,8 @@ internal sealed class WrittenFiles
     {
         try
         {
-            var all = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-            foreach (var file in Directory.GetFiles(from, "*", all).Where(file => Path.GetFileName(file) != PackageCache.RunMarker))
+            var files = Directory.GetFiles(from, "*", PackageCache.WithoutLinks);
+            foreach (var file in files.Where(file => Path.GetFileName(file) != PackageCache.RunMarker))
             {
                 var target = new FileInfo(Path.Combine(to, Path.GetRelativePath(from, file)));
                 target.Directory!.Create();

@@ -12,9 +12,6 @@ namespace Orca.Isolation;
 /// </remarks>
 internal sealed partial class RunFolder
 {
-    private static readonly EnumerationOptions WithoutLinks =
-        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-
     private readonly DirectoryInfo _root;
     private readonly FileStream _inUse;
     private readonly Dictionary<string, (long Length, DateTime Written)> _packed = [];
@@ -64,7 +61,8 @@ internal sealed partial class RunFolder
     {
         try
         {
-            var written = _root.GetFiles("*", WithoutLinks).Where(file => file.FullName != Marker && !IsAsPacked(file)).ToList();
+            var byIsAsPacked = _root.GetFiles("*", PackageCache.WithoutLinks).ToLookup(IsAsPacked);
+            var written = byIsAsPacked[false].Where(file => file.FullName != Marker).ToList();
             if (written.Count == 0)
             {
                 _inUse.Dispose();
@@ -72,7 +70,7 @@ internal sealed partial class RunFolder
                 return null;
             }
 
-            RemovePacked();
+            RemovePacked(byIsAsPacked[true]);
 
             // The cache never removes what was just used, so the files are still there when the run is told of them.
             Try(() => File.SetLastWriteTimeUtc(Marker, TimeProvider.System.GetUtcNow().UtcDateTime));
@@ -130,14 +128,14 @@ internal sealed partial class RunFolder
     private bool IsAsPacked(FileInfo file) =>
         _packed.TryGetValue(file.FullName, out var packed) && packed == (file.Length, file.LastWriteTimeUtc);
 
-    private void RemovePacked()
+    private void RemovePacked(IEnumerable<FileInfo> packed)
     {
-        foreach (var file in _root.GetFiles("*", WithoutLinks).Where(IsAsPacked))
+        foreach (var file in packed)
         {
             Try(file.Delete);
         }
 
-        var innerFirst = _root.GetDirectories("*", WithoutLinks).OrderByDescending(folder => folder.FullName.Length);
+        var innerFirst = _root.GetDirectories("*", PackageCache.WithoutLinks).OrderByDescending(folder => folder.FullName.Length);
         foreach (var folder in innerFirst.Where(folder => !folder.EnumerateFileSystemInfos().Any()))
         {
             Try(folder.Delete);

@@ -10,6 +10,10 @@ internal sealed class PackageCache(string folder)
     /// <summary>The subfolder with a folder for each run, and the file in that folder which the run holds open.</summary>
     public const string Runs = ".runs", RunMarker = ".orca-run";
 
+    /// <summary>Lists all that is below a folder. A test can make links, which could lead out of its folder.</summary>
+    public static readonly EnumerationOptions WithoutLinks =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
     public string Folder { get; } = Path.GetFullPath(folder);
 
     public VersionFolderPathResolver Paths { get; } = new(Path.GetFullPath(folder));
@@ -94,8 +98,7 @@ internal sealed class PackageCache(string folder)
     {
         try
         {
-            var all = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-            return new DirectoryInfo(folder).EnumerateFiles("*", all).Sum(file => file.Length);
+            return new DirectoryInfo(folder).EnumerateFiles("*", WithoutLinks).Sum(file => file.Length);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
