@@ -76,7 +76,11 @@ public sealed class StartFormTests(Chromium browser) : DashboardSetting, IClassF
         foreach (var path in (string[])["cart", "search?q=tea"])
         {
             await FillFormAsync(page, ("package", Target + path), ("load", "1 user"), ("iterations", "1"));
+            var before = page.Url;
             await page.ClickAsync("#start .primary");
+
+            // A finished run's page has the button before it has its script.
+            await page.WaitForURLAsync(url => url != before);
             await page.ClickAsync("text=Run again");
             await Expect(page.Locator("#start-package")).ToHaveValueAsync(Target + path);
             await Expect(page.Locator("#start-lacks")).ToBeHiddenAsync();
