@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Orca.Analysis.Trends;
+using Orca.Elasticsearch.Stored;
 using Orca.Results;
 using Orca.Results.Text;
 

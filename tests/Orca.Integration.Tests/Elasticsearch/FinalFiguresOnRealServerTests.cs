@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orca.Analysis.Trends;
 using Orca.Elasticsearch;
+using Orca.Elasticsearch.Stored;
 using Orca.Hosting;
 using Orca.Results;
 using Orca.TestKit;

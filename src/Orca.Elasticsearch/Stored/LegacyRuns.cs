@@ -3,7 +3,7 @@ using System.Text.Json;
 using Orca.Analysis.Trends;
 using Orca.Results;
 
-namespace Orca.Elasticsearch;
+namespace Orca.Elasticsearch.Stored;
 
 /// <summary>Reads what versions before 2.6 stored of a whole run: its totals, its endpoints since 2.1, and their work since 2.5.</summary>
 internal static class LegacyRuns

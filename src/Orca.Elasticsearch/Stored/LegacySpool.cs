@@ -3,7 +3,7 @@ using System.Numerics;
 using System.Text;
 using System.Text.Json.Nodes;
 
-namespace Orca.Elasticsearch;
+namespace Orca.Elasticsearch.Stored;
 
 /// <summary>Reads the documents that Orca 1.0 couldn't store: a folder for each run, with segments of about 2 MiB.</summary>
 /// <remarks>

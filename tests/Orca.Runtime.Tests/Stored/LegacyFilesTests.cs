@@ -6,7 +6,7 @@ using Orca.Results;
 using Orca.Results.Files;
 using Orca.TestKit;
 
-namespace Orca.Tests.Compatibility;
+namespace Orca.Tests.Stored;
 
 /// <summary>Opens files that Orca 1.0 wrote or ran.</summary>
 public sealed class LegacyFilesTests
