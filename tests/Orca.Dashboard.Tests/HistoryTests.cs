@@ -8,6 +8,7 @@ using Orca.Hosting.History;
 using Orca.Outputs.Files.Page;
 using Orca.Results;
 using Orca.Results.Files;
+using Orca.Results.Stored;
 using Orca.TestKit;
 
 namespace Orca.Tests.Dashboard;

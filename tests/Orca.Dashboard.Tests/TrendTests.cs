@@ -8,6 +8,7 @@ using Orca.Dashboard.History;
 using Orca.Hosting.History;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Stored;
 using Orca.TestKit;
 using static Orca.TestKit.NightlyRuns;
 

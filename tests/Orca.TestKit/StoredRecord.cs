@@ -18,11 +18,20 @@ public static class StoredRecord
     public static IEnumerable<string> FindLosses(JsonNode? stored, JsonNode? current) => (stored, current) switch
     {
         (null, _) => [],
-        (JsonObject fields, JsonObject others) => fields.SelectMany(field => FindLosses(field.Value, others[field.Key])),
+        (JsonObject fields, JsonObject others) => fields.SelectMany(field => FindLosses(field.Value, FindField(others, field.Key))),
         (JsonArray items, JsonArray others) when items.Count == others.Count =>
             items.SelectMany((item, i) => FindLosses(item, others[i])),
         _ => JsonNode.DeepEquals(stored, current)
             ? []
             : [$"{stored.GetPath()} was {stored.ToJsonString()}, and is {current?.ToJsonString() ?? "missing"}"],
+    };
+
+    // Reports before 3.0 have four names of 1.0.
+    private static JsonNode? FindField(JsonObject fields, string name) => fields[name] ?? name switch
+    {
+        "incarnation" => fields["life"],
+        "bytesSent" or "bytesReceived" => fields["http"]?[name] ?? 0,
+        "documentsNotStored" => 0,
+        _ => null,
     };
 }

@@ -3,6 +3,7 @@ using Orca.Outputs.Files;
 using Orca.Outputs.Files.Page;
 using Orca.Results;
 using Orca.Results.Files;
+using Orca.Results.Stored;
 
 namespace Orca.Hosting.History;
 

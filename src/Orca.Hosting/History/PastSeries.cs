@@ -1,12 +1,11 @@
 using System.Globalization;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Orca.Analysis.Capacity;
 using Orca.Analysis.Comparing;
 using Orca.Analysis.Leaks;
 using Orca.Outputs.Files;
 using Orca.Results;
+using Orca.Results.Stored;
 using Orca.Results.Text;
 
 namespace Orca.Hosting.History;
@@ -15,12 +14,6 @@ namespace Orca.Hosting.History;
 internal sealed partial class PastSeries : HistoryEntry
 {
     private static readonly string[] AnswerNames = ["comparison.json", "capacity.json", "leaks.json"];
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
-    {
-        Converters = { new JsonStringEnumConverter() },
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
 
     private readonly DirectoryInfo _directory;
     private readonly Match _name;
@@ -103,23 +96,8 @@ internal sealed partial class PastSeries : HistoryEntry
         AnswerNames.Select(name => new FileInfo(Path.Combine(path, name)))
             .FirstOrDefault(file => file is { Exists: true, LinkTarget: null });
 
-    private static StoredAnswer? ReadAnswer(FileInfo? file)
-    {
-        try
-        {
-            var answer = file is null ? null : JsonSerializer.Deserialize<StoredAnswer>(File.ReadAllText(file.FullName), Options);
-            return answer?.Schema is "orca.comparison/1" or "orca.capacity/1" or "orca.leaks/1" ? answer : null;
-        }
-        catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static StoredAnswer? ReadAnswer(FileInfo? file) => file is null ? null : StoredAnswer.Read(file.FullName);
 
     [GeneratedRegex(@"\A(?<time>\d{8}-\d{6})-(?<plan>.+)-(?<kind>compare|find|leaks)(-\d+)?\z", RegexOptions.ExplicitCapture)]
     private static partial Regex FolderName();
-
-    private sealed record StoredAnswer(
-        string Schema, string Sentence, int ExitCode, Finding? Finding = null, CapacityLimit? Limit = null, decimal? Rate = null,
-        LeakResult? Result = null);
 }

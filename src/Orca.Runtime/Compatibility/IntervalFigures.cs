@@ -1,21 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json.Serialization;
 
 namespace Orca.Results;
-
-public sealed partial record IntervalFigures
-{
-    /// <summary>Gets the bytes of the sent bodies, as in <see cref="Http"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [JsonPropertyOrder(1)]
-    public long BytesSent { get => Http?.BytesSent ?? 0; init => Http = value == 0 ? Http : (Http ?? new()) with { BytesSent = value }; }
-
-    /// <summary>Gets the bytes of the received bodies, as in <see cref="Http"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [JsonPropertyOrder(1)]
-    public long BytesReceived { get => Http?.BytesReceived ?? 0; init => Http = value == 0 ? Http : (Http ?? new()) with { BytesReceived = value }; }
-}
 
 public sealed partial record TimeSpread
 {

@@ -3,7 +3,7 @@ using Orca.Results.Findings;
 
 namespace Orca.Results;
 
-/// <summary>Reads facts out of the sentences that leaders before 2.3 stored in Redis or in a report.</summary>
+/// <summary>Reads facts out of the sentences that leaders before 2.3 stored in Redis.</summary>
 internal static partial class LegacyLeader
 {
     public static RunEvent? Complete(RunEvent? happened) => happened switch
@@ -17,9 +17,6 @@ internal static partial class LegacyLeader
     };
 
     public static string? PredicateOf(ThresholdResult result) => result.Reason is ['I', 't', ' ', .. var rest] ? rest : result.Reason;
-
-    public static bool StartsWithName(string cause) =>
-        cause.Split(' ')[0] is not ("The" or "A" or "An" or "One" or "Each" or "All" or "Requests" or "Calls" or "Garbage" or "Slow");
 
     private static string? Find(Regex pattern, string text) => pattern.Match(text) is { Success: true } hit ? hit.Groups[1].Value : null;
 

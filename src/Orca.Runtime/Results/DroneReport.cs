@@ -1,7 +1,7 @@
 namespace Orca.Results;
 
 /// <summary>The load and health of one drone in a run. A drone that restarts appears again, with another life.</summary>
-public sealed partial record DroneReport
+public sealed record DroneReport
 {
     /// <summary>Gets the drone's ID.</summary>
     public required string Id { get; init; }

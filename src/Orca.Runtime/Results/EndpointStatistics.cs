@@ -38,8 +38,8 @@ public sealed record EndpointStatistics
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyShown { get; init; }
 
-    /// <summary>Gets the total times. A report before 2.3 has none if the test read no response to its end.</summary>
-    internal TimeStatistics? Times => Http.Total ?? Http.FirstByte;
+    /// <summary>Gets the total times.</summary>
+    internal TimeStatistics? Times => Http.Total;
 
     /// <summary>Lists a scenario's endpoints by name. Drones can have kept different ones, so those with the fewest requests may join the rest.</summary>
     internal static ImmutableArray<EndpointStatistics> Create(ScenarioMeasurement set, double seconds, List<string>? names = null) =>

@@ -105,7 +105,7 @@ public sealed record RunStarted
 /// <param name="Life">The ID of the drone's life, which changes with each restart.</param>
 /// <param name="Rank">The drone's rank, from 0.</param>
 /// <param name="Host">The name of the drone's machine.</param>
-public sealed partial record ReportedDrone(string Id, string Life, int Rank, string Host)
+public sealed record ReportedDrone(string Id, string Life, int Rank, string Host)
 {
     /// <summary>Gets the drone's location, or <see langword="null"/> if it has none.</summary>
     public string? Location { get; init; }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Orca.Results;
 
 /// <summary>The figures of one scenario, or of all together, in one interval.</summary>
-public sealed partial record IntervalFigures
+public sealed record IntervalFigures
 {
     internal static IntervalFigures None { get; } = new() { Name = "swarm" };
 

@@ -12,8 +12,14 @@ public sealed record RunReport
     /// <summary>The current report schema.</summary>
     public const string CurrentSchema = "orca.report/1";
 
+    /// <summary>Raise it when stored reports need another step to be upgraded.</summary>
+    internal const int CurrentRevision = 1;
+
     /// <summary>Gets the schema of the report. Default: <see cref="CurrentSchema"/>.</summary>
     public string Schema { get; init; } = CurrentSchema;
+
+    /// <summary>Gets the revision of the schema. Orca upgrades a report with a lower one, or with none, when it reads it.</summary>
+    public int Revision { get; init; } = CurrentRevision;
 
     /// <summary>Gets the run ID.</summary>
     public required string RunId { get; init; }
@@ -102,7 +108,7 @@ public sealed record RunReport
     /// <summary>Gets the figures of all scenarios together, excluding the warm-up.</summary>
     public WorkStatistics Totals { get; init; } = new();
 
-    /// <summary>Gets the requests per second while any scenario ran; <see langword="null"/> if that is the sum of their rates.</summary>
+    /// <summary>Gets the requests per second while any scenario ran; <see langword="null"/> if the endpoints' rates add up to it.</summary>
     public double? RequestRate { get; init; }
 
     /// <summary>Gets how many requests were traced, including the warm-up; <see langword="null"/> without <c>traces</c>.</summary>
@@ -186,7 +192,7 @@ public enum Verdict
 public sealed record AttachmentReport(string Drone, string Scenario, string Name, JsonElement Value);
 
 /// <summary>How much of the planned load was delivered, and which data is missing.</summary>
-public sealed partial record Completeness
+public sealed record Completeness
 {
     /// <summary>Gets the planned and the delivered load of each scenario, in the order of the plan, excluding the warm-up.</summary>
     public ImmutableArray<ScenarioCompleteness> Scenarios { get; init; } = [];

@@ -49,7 +49,8 @@ internal static class ReportList
     {
         var first = baseline.MinBy(run => run.EndTime)!;
         var alike = StoredRun.ListAlike(Path.GetDirectoryName(first.Folder) ?? "", first)
-            .Where(run => run.EndTime < first.EndTime && run.Plan.Target() == first.Plan.Target() && !candidate.Exists(other => other.RunId == run.RunId));
+            .Where(run => run.Head.EndTime < first.EndTime && run.Head.Plan.Target() == first.Plan.Target())
+            .Where(run => !candidate.Exists(other => other.RunId == run.Head.RunId));
         List<RunReport> earlier = [];
         foreach (var run in alike.Take(MostEarlierRuns))
         {

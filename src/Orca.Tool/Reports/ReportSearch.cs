@@ -28,7 +28,7 @@ internal static class ReportSearch
 
     /// <summary>Finds the report of a run in <paramref name="root"/> or in the default folder. Returns null if neither has it.</summary>
     public static string? FindById(string id, string root) => new[] { root, new OrcaOptions().Out }.Distinct()
-        .SelectMany(folder => StoredRun.List(folder, SeriesDepth)).FirstOrDefault(run => run.RunId == id)?.File;
+        .SelectMany(folder => StoredRun.List(folder, SeriesDepth)).FirstOrDefault(run => run.Head.RunId == id)?.File;
 
     public static Outcome<string> Find(string path, string root)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Stored;
 
 namespace Orca.Tool.Servers;
 

@@ -4,6 +4,7 @@ using Orca.Outputs.Files;
 using Orca.Outputs.Files.Page;
 using Orca.Outputs.Views;
 using Orca.Results;
+using Orca.Results.Stored;
 using Orca.Results.Text;
 using Orca.Tests.Results;
 
@@ -79,6 +80,7 @@ public class ActiveTimeOutputTests
     public void StepRow_KnownPercentile_IsItsOwnOrThatOfTheScenario(double? known, string p95, string p99)
     {
         var report = With(work => work with { KnownPercentile = 90, Steps = [work.Steps[0] with { KnownPercentile = known }] });
+        report = known is null ? ReportUpgrade.Apply(report with { Revision = 0 }) : report;
 
         Assert.Contains($"| shop / pay | 20 | 0 | 10/s | 5 ms | {p95} | {p99} | {p99} |", SummaryFile.Write(report));
         Assert.Contains($"{p95,9}{p99,9}{p99,9}\n", Console(report));
@@ -111,7 +113,7 @@ public class ActiveTimeOutputTests
         var report = With(work => work with { Endpoints = [Endpoint("GET /a", 4), Endpoint("GET /b", 5.2)] });
 
         Assert.Equal("40 requests · 9.2/s · 0 failed", RequestText.Totals(report));
-        Assert.Equal("40 requests · 20/s · 0 failed", RequestText.Totals(_plain));
+        Assert.Equal("40 requests · 20/s · 0 failed", RequestText.Totals(ReportUpgrade.Apply(_plain with { Revision = 0 })));
     }
 
     private static RunReport Run(double milliseconds)

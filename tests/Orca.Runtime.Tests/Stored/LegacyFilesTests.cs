@@ -19,9 +19,8 @@ public sealed class LegacyFilesTests
         var again = RunReportJson.Write(Workshop.Good(RunReportJson.Read(Stored("report.json"))));
 
         // Since 2.0, a count of 0 clamped times is left out.
-        Faults.None(Describe(Stored("report.json")).Except(Describe(again)).Where(figure => !figure.EndsWith(".clamped = 0", StringComparison.Ordinal)));
-
-        static IEnumerable<string> Describe(string json) => Walk(JsonNode.Parse(json)).OfType<JsonValue>().Select(value => $"{value.GetPath()} = {value}");
+        var losses = StoredRecord.FindLosses(JsonNode.Parse(Stored("report.json")), JsonNode.Parse(again));
+        Faults.None(losses.Where(loss => !loss.EndsWith(".clamped was 0, and is missing", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -43,9 +43,10 @@ public sealed partial class ArchitectureTests
         ["Results"] =
         [
             (["Text"], []),
+            (["Stored"], ["Text"]),
             (["Queues"], []),
             (["Series"], ["Queues"]),
-            (["Merging"], ["Queues", "Series"]),
+            (["Merging"], ["Stored", "Queues", "Series"]),
             (["Statistics"], []),
             (["Counts"], ["Text", "Merging", "Statistics"]),
             (["Facts"], ["Text", "Queues", "Merging"]),
@@ -77,8 +78,8 @@ public sealed partial class ArchitectureTests
         // A stored page contains a report, so a context of its own would generate all code for reports again.
         ("ReportJsonContext", "Files"),
 
-        // Reading a report of 1.0 words the sentences that it lacks.
-        ("LegacyReport", "Text"),
+        // Its released methods read reports.
+        ("RunReportJson", "Stored"),
     ];
 
     private static readonly Use[] All = [.. Uses("Orca.Runtime", PlaceOf)];

@@ -2,15 +2,15 @@ using System.Text.Json;
 using Orca.Packages;
 using Orca.Results;
 using Orca.Results.Files;
+using Orca.Results.Stored;
 
 namespace Orca.Analysis.Comparing;
 
 /// <summary>What the start of a stored report says. Reading only that keeps a search among many long runs quick.</summary>
-internal sealed record StoredRun(
-    string File, string RunId, DateTimeOffset EndTime, JsonElement Plan, bool RanItsPlan, double? P99, double? ActiveP99, string? Team)
+/// <param name="File">The path of the report.</param>
+/// <param name="Head">The report up to its totals.</param>
+internal sealed record StoredRun(string File, RunReport Head)
 {
-    private const int HeadBytes = 256 * 1024;
-
     /// <summary>Lists the runs in a folder of reports, the latest first. Skips those that can't be read.</summary>
     public static IEnumerable<StoredRun> List(string root, int depth = 0) => !Directory.Exists(root) ? [] : Directory
         .EnumerateDirectories(root, "*", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = depth }).OrderDescending(StringComparer.Ordinal)
@@ -21,9 +21,13 @@ internal sealed record StoredRun(
     {
         var fingerprint = report.Fingerprint;
         var package = FindPublishedPackage(report.Plan);
-        return List(root).Take(200).Where(run => run.RanItsPlan && PlanFingerprint.Of(run.Plan) == fingerprint)
-            .Where(run => run.Team == report.Team && Counts(run.Plan) == Counts(report.Plan))
-            .Where(run => !AreOtherPackages(FindPublishedPackage(run.Plan), package));
+        return
+            from run in List(root).Take(200)
+            let head = run.Head
+            where head is { Verdict: not Verdict.Aborted, LoadChanges.IsEmpty: true } && head.Fingerprint == fingerprint
+            where head.Team == report.Team && Counts(head.Plan) == Counts(report.Plan)
+            where !AreOtherPackages(FindPublishedPackage(head.Plan), package)
+            select run;
 
         static bool AreOtherPackages(string? one, string? other) =>
             one is not null && other is not null && !one.Equals(other, StringComparison.OrdinalIgnoreCase);
@@ -39,28 +43,9 @@ internal sealed record StoredRun(
     {
         try
         {
-            using var file = System.IO.File.OpenRead(path);
-            var bytes = new byte[Math.Min(file.Length, HeadBytes)];
-            file.ReadExactly(bytes);
-            var reader = new Utf8JsonReader(bytes);
-            Dictionary<string, JsonElement> head = [];
-            reader.Read();
-            while (!head.ContainsKey("totals") && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-            {
-                head[reader.GetString()!] = JsonElement.ParseValue(ref reader);
-            }
-
-            var ranItsPlan = !head["verdict"].ValueEquals("aborted") && !(head.TryGetValue("loadChanges", out var changes) && changes.GetArrayLength() > 0);
-            var endTime = head["endTime"].GetDateTimeOffset();
-            var allFailed = head["totals"].Member("ok") is { ValueKind: JsonValueKind.Number } ok && ok.GetDouble() == 0;
-            var response = allFailed ? null : P99Of("response");
-            var team = head.TryGetValue("team", out var named) ? named.GetString() : null;
-            return new(path, head["runId"].ToString(), endTime, head["plan"], ranItsPlan, response, P99Of("active"), team);
-
-            double? P99Of(string times) =>
-                head["totals"].Member(times).Member("p99") is { ValueKind: JsonValueKind.Number } p99 ? p99.GetDouble() : null;
+            return ReportReader.ReadHead(path) is { } head ? new(path, head) : null;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return null;
         }

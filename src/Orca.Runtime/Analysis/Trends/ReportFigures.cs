@@ -41,7 +41,7 @@ internal static class ReportFigures
         {
             yield return new FinalFigures(SubjectKind.Step, step.Name, scenario.Name)
                 .AddCounts(step.Ok + step.Failed, step.Failed, step.Rate)
-                .AddTimes(step.Service, step.KnownPercentile ?? work.KnownPercentile)
+                .AddTimes(step.Service, step.KnownPercentile ?? 100)
                 .AddStepWork(target);
         }
 

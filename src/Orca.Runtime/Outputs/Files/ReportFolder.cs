@@ -1,4 +1,5 @@
 using Orca.Outputs.Files;
+using Orca.Results.Stored;
 
 namespace Orca.Results.Files;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
 using Orca.Results;
 using Orca.Results.Merging;
+using Orca.Results.Stored;
 
 namespace Orca.Outputs.Files;
 

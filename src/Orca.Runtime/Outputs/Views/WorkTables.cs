@@ -82,8 +82,7 @@ internal static class WorkTables
 
         foreach (var step in StepStatistics.InVisitOrder(work.Steps).Where(step => step.Service is not null))
         {
-            // Reports before 2.2 only have the highest known percentile of the scenario.
-            var known = step.KnownPercentile ?? work.KnownPercentile;
+            var known = step.KnownPercentile ?? 100;
             yield return new(RowKind.Member, step.Name, step.Ok + step.Failed, step.Failed, step.Rate, step.Service, known);
         }
     }

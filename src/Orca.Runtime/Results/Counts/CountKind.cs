@@ -15,20 +15,17 @@ internal sealed record CountKind(WorkKind Kind, string? Singular, string Verb)
         {
             Get = endpoint => endpoint.Queries,
             Set = (endpoint, count) => endpoint with { Queries = count },
-            ReleasedSum = step => step.Queries,
         },
         new(WorkKind.Calls, "call", "made")
         {
             ItemVerb = "called",
             Get = endpoint => endpoint.Calls,
             Set = (endpoint, count) => endpoint with { Calls = count },
-            ReleasedSum = step => step.Calls,
         },
         new(WorkKind.Exceptions, "exception", "threw")
         {
             Get = endpoint => endpoint.Exceptions,
             Set = (endpoint, count) => endpoint with { Exceptions = count },
-            ReleasedSum = step => step.Exceptions,
         },
         new(WorkKind.Rows, "row", "read")
         {
@@ -78,9 +75,6 @@ internal sealed record CountKind(WorkKind Kind, string? Singular, string Verb)
     public required Func<EndpointWork, WorkCount?> Get { get; init; }
 
     public required Func<EndpointWork, WorkCount?, EndpointWork> Set { get; init; }
-
-    /// <summary>Gets the sum for a step, which is all that a report of 2.5 has for it.</summary>
-    public Func<StepWork, long?> ReleasedSum { get; private init; } = _ => null;
 
     public static CountKind Of(WorkKind kind) => All.First(row => row.Kind == kind);
 

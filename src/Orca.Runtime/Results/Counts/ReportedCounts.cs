@@ -17,20 +17,7 @@ internal static class ReportedCounts
             return null;
         }
 
-        if ((endpoint.Steps is [_] ? endpoint.Of(kind) : step.Counts?.GetValueOrDefault(CountLimits.NameOf(kind))) is { } known)
-        {
-            return known;
-        }
-
-        if (CountKind.Of(kind).ReleasedSum(step) is not { } sum)
-        {
-            return null;
-        }
-
-        // If enough requests to the endpoint had just the step's mean, they are taken to be the step's.
-        var mean = (double)sum / step.Counted;
-        var isConstant = double.IsInteger(mean) && endpoint.Of(kind)?.Spread.GetValueOrDefault((int)mean) >= step.Counted;
-        return isConstant ? Constant((int)mean, step.Counted) : new() { Mean = mean };
+        return endpoint.Steps is [_] ? endpoint.Of(kind) : step.Counts?.GetValueOrDefault(CountLimits.NameOf(kind));
     }
 
     /// <summary>Estimates how many requests a step sent to an endpoint. Only some are traced, so each stands for several.</summary>

@@ -10,6 +10,7 @@ using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Results.Reporting;
 using Orca.Results.Series;
+using Orca.Results.Stored;
 
 namespace Orca.Results.Merging;
 

@@ -77,7 +77,5 @@ internal static class DiagnosisText
     }));
 
     private static string Uncapitalize(DiagnosisFinding cause) =>
-        !(cause.StartsWithName ?? LegacyLeader.StartsWithName(cause.Text)) && cause.Text is [var first, .. var rest]
-            ? char.ToLowerInvariant(first) + rest
-            : cause.Text;
+        cause is { StartsWithName: not true, Text: [var first, .. var rest] } ? char.ToLowerInvariant(first) + rest : cause.Text;
 }

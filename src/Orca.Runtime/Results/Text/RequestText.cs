@@ -29,7 +29,7 @@ internal static class RequestText
     public static (int Percentile, double? Value) GetRankingTime(EndpointStatistics endpoint, int endpoints) =>
         endpoints > 10 && endpoint.Times is { Count: < 100 } few ? (50, few.P50) : (95, endpoint.Times?.P95);
 
-    /// <summary>Lists the failed requests by endpoint and kind, the most frequent first. Drones and reports of 2.0 have them by step only.</summary>
+    /// <summary>Lists the failed requests by kind, the most frequent first: by endpoint if those have them all, or else by step.</summary>
     public static List<(string Where, ErrorStatistics Error)> Failures(RunReport report)
     {
         var endpoints = Endpoints(report);
@@ -67,7 +67,7 @@ internal static class RequestText
     {
         var steps = OfSteps(report).ToList();
         var (requests, failed, resent) = (steps.Sum(http => http.Requests), steps.Sum(http => http.Failed), steps.Sum(http => http.Resent));
-        var rate = GetRate(report, requests) is { } known ? $" · {Figures.Rate(known)}" : "";
+        var rate = GetRate(report) is { } known ? $" · {Figures.Rate(known)}" : "";
         var share = failed > 0 ? $" ({Figures.Percent((double)failed / requests)})" : "";
         return requests == 0 ? null : $"{Figures.Count(requests, "request")}{rate} · {Figures.Count(failed)} failed{share}{(resent > 0 ? $" · {Figures.Count(resent)} resent" : "")}";
     }
@@ -103,14 +103,6 @@ internal static class RequestText
         return $"{slowest.Name} {(endpoints.Count > 1 ? "was the slowest endpoint, with" : "had")} a {statistic} of {Figures.Time(value)}; {Figures.Percent(share)} of its time was {phase}.";
     }
 
-    // The span belongs to iterations, which can finish at another pace than requests. Drones and reports of 2.0 have no endpoints.
-    private static double? GetRate(RunReport report, long requests)
-    {
-        if (Endpoints(report) is [_, ..] endpoints)
-        {
-            return report.RequestRate ?? endpoints.Sum(endpoint => endpoint.Rate);
-        }
-
-        return report.Totals.Span > TimeSpan.Zero ? requests / report.Totals.Span.TotalSeconds : null;
-    }
+    private static double? GetRate(RunReport report) =>
+        report.RequestRate ?? (Endpoints(report) is [_, ..] endpoints ? endpoints.Sum(endpoint => endpoint.Rate) : null);
 }

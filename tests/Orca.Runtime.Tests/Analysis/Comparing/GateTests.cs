@@ -265,6 +265,7 @@ public sealed class GateTests(ITestOutputHelper output)
         };
         var failures = errors.Select(error => new ErrorStatistics(error.Kind, error.Count, null));
         var http = new HttpStatistics { Requests = count, Total = times, Errors = [.. failures] };
+        http = http with { Failed = http.Failures.Sum(error => error.Count) };
         var work = new WorkStatistics
         {
             Finished = count,

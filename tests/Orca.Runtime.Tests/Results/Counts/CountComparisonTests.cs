@@ -2,6 +2,7 @@ using Orca.Analysis.Comparing;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Counts;
+using Orca.Results.Stored;
 using static Orca.Tests.Results.CountedRuns;
 
 namespace Orca.Tests.Results;
@@ -131,7 +132,7 @@ public sealed class CountComparisonTests
         {
             var endpoint = Endpoint("POST /graphql", [.. Enumerable.Repeat(orders, 20), .. Enumerable.Repeat(stats, 20)]);
             endpoint = endpoint with { Steps = [new("Orders", 20, 20 * orders, 0, 0), new("Stats", 20, 20 * stats, 0, 0)] };
-            return Run(Orders(0) with { Endpoints = [endpoint] });
+            return ReportUpgrade.Apply(Run(Orders(0) with { Endpoints = [endpoint] }) with { Revision = 0 });
         }
 
         var comparison = RunComparison.Of([Counted(1, 25)], [Counted(21, 1)]);

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Orca.Results;
 using Orca.Results.Files;
+using Orca.Results.Stored;
 
 namespace Orca.Outputs.Files.Page;
 
@@ -24,7 +25,7 @@ internal sealed record StoredPage(string Script, RunReport Report, Dictionary<st
         var file = new FileInfo(Path.Combine(Path.GetDirectoryName(reportPath)!, Name));
         if (file is { Exists: true, LinkTarget: null } && file.LastWriteTimeUtc >= File.GetLastWriteTimeUtc(reportPath)
             && ReportReader.ReadPart<StoredPage>(Encoding.UTF8.GetString(await File.ReadAllBytesAsync(file.FullName, ct))) is { } stored
-            && (stored.Script, stored.Report.RunId) == (PageAssets.ScriptHash, runId))
+            && (stored.Script, stored.Report.Revision, stored.Report.RunId) == (PageAssets.ScriptHash, RunReport.CurrentRevision, runId))
         {
             return stored;
         }

@@ -3,9 +3,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Orca.Results;
+namespace Orca.Results.Stored;
 
-/// <summary>Reads the reports of this and all earlier versions.</summary>
+/// <summary>Reads the reports of this and all earlier versions, and upgrades them.</summary>
 internal static class ReportReader
 {
     private const int MaxHeadLength = 2 << 20;
@@ -13,7 +13,7 @@ internal static class ReportReader
     // Generated code would set a missing property to null instead of its default, and earlier versions wrote fewer properties.
     private static readonly JsonSerializerOptions Options = new(ReportJsonContext.Default.Options)
     {
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { AddChecks } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { AddChecks, DefaultToNoRevision, OldNames.Map } },
         RespectNullableAnnotations = true,
     };
 
@@ -21,7 +21,7 @@ internal static class ReportReader
     {
         try
         {
-            return Complete(JsonSerializer.Deserialize<RunReport>(json, Options));
+            return Upgrade(JsonSerializer.Deserialize<RunReport>(json, Options));
         }
         catch (Exception error) when (Describe(error) is { } problem)
         {
@@ -33,7 +33,7 @@ internal static class ReportReader
     {
         try
         {
-            return Complete(await JsonSerializer.DeserializeAsync<RunReport>(source, Options, ct));
+            return Upgrade(await JsonSerializer.DeserializeAsync<RunReport>(source, Options, ct));
         }
         catch (Exception error) when (Describe(error) is { } problem)
         {
@@ -59,23 +59,30 @@ internal static class ReportReader
     /// <summary>Reads a file up to its totals, and checks that it has an end. The intervals of an hour take tens of megabytes.</summary>
     public static async Task<Outcome<RunReport>> ReadHeadAsync(string path, CancellationToken ct)
     {
-        using var file = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-        if (HasEnd(file.BaseStream) && ReadStart(file, CutAfterTotals) is { } head && Read(head).TryGet(out var report, out _))
+        using var file = Open(path);
+        if (HasEnd(file.BaseStream) && ReadStart(file, CutAfterTotals) is { } head)
         {
-            return report;
+            return head;
         }
 
         // The whole file tells what is wrong with it, or has its properties in another order.
-        return (await ReadFileAsync(path, ct)).TryGet(out report, out var problems)
+        return (await ReadFileAsync(path, ct)).TryGet(out var report, out var problems)
             ? report with { Scenarios = [], Intervals = [], Drones = [], Events = [], Attachments = [] }
             : problems;
+    }
+
+    /// <summary>Reads a file up to its totals, whatever follows them. Returns null if that part is damaged.</summary>
+    public static RunReport? ReadHead(string path)
+    {
+        using var file = Open(path);
+        return ReadStart(file, CutAfterTotals);
     }
 
     /// <summary>Reads all figures of the whole run, and the intervals only if they come before some of those.</summary>
     public static async Task<Outcome<RunReport>> ReadFinalAsync(string path, CancellationToken ct)
     {
-        using var file = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-        return ReadStart(file, CutBeforeIntervals) is { } start && Read(start).TryGet(out var report, out _)
+        using var file = Open(path);
+        return ReadStart(file, CutBeforeIntervals) is { } report
             && !report.Scenarios.IsEmpty && (report.Queues is not null || report.Plan.Member("queues").ValueKind == JsonValueKind.Undefined)
             ? report
             : await ReadFileAsync(path, ct);
@@ -84,6 +91,9 @@ internal static class ReportReader
     /// <summary>Reads one interval, or another part of a report; null if it is damaged.</summary>
     public static T? ReadPart<T>(string json)
         where T : class => NullIfDamaged(() => JsonSerializer.Deserialize<T>(json, Options));
+
+    private static StreamReader Open(string path) =>
+        new(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
 
     private static T? NullIfDamaged<T>(Func<T?> read)
         where T : class
@@ -108,8 +118,8 @@ internal static class ReportReader
         return end.TrimEnd("\0\t\r\n "u8) is [.., (byte)'}'];
     }
 
-    /// <summary>Returns a JSON object with the first properties, or null if <paramref name="cut"/> finds no end for it.</summary>
-    private static string? ReadStart(StreamReader file, Func<byte[], string?> cut)
+    /// <summary>Reads the first properties. Returns null if they are damaged, or <paramref name="cut"/> finds no end for them.</summary>
+    private static RunReport? ReadStart(StreamReader file, Func<byte[], string?> cut)
     {
         char[] text = [];
         for (int size = 8 * 1024, length = 0; size <= MaxHeadLength; size *= 4)
@@ -119,7 +129,7 @@ internal static class ReportReader
             var start = Encoding.UTF8.GetBytes(text, 0, length);
             if (NullIfDamaged(() => cut(start)) is { } head)
             {
-                return head;
+                return Read(head).TryGet(out var report, out _) ? report : null;
             }
         }
 
@@ -167,7 +177,8 @@ internal static class ReportReader
         return null;
     }
 
-    private static Outcome<RunReport> Complete(RunReport? report) => report is null ? new Problem("The report is empty.") : LegacyReport.Complete(report);
+    private static Outcome<RunReport> Upgrade(RunReport? report) =>
+        report is null ? new Problem("The report is empty.") : ReportUpgrade.Apply(report);
 
     private static Problem? Describe(Exception error) => error switch
     {
@@ -175,6 +186,16 @@ internal static class ReportReader
         JsonException or OverflowException => new($"The report could not be read as JSON: {error.Message}"),
         _ => null,
     };
+
+    // A report that is made in code has the current revision, but a file has only the one that it states.
+    private static void DefaultToNoRevision(JsonTypeInfo type)
+    {
+        if (type.Type == typeof(RunReport))
+        {
+            var setRevision = type.Properties.Single(property => property.Name == "revision").Set!;
+            type.OnDeserializing = report => setRevision(report, 0);
+        }
+    }
 
     private static void AddChecks(JsonTypeInfo type)
     {
