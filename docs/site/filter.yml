@@ -1,4 +1,4 @@
-# The names of 1.0 are hidden from editors, and from the site.
+# What is hidden from editors is hidden from the site too.
 apiRules:
   - exclude:
       hasAttribute:

@@ -42,7 +42,7 @@ public static class DataFeed
 /// scenario on this drone then share it. Taking a row in an iteration allocates nothing.
 /// </remarks>
 /// <typeparam name="T">The type of a row.</typeparam>
-public abstract partial class DataFeed<T>
+public abstract class DataFeed<T>
 {
     private readonly string? _file;
 
@@ -92,22 +92,19 @@ internal sealed class UniqueFeed<T> : DataFeed<T>
 {
     // By the number of drones. The drones of this process share one deal, also in later runs, so their rows never overlap.
     private readonly ConcurrentDictionary<int, Deal> _deals = new();
-    private readonly DroneInfo? _owner;
     private readonly Func<VirtualUser, int> _take;
 
-    public UniqueFeed(IEnumerable<T> rows, DroneInfo? owner = null)
-        : base(rows) => (_owner, _take) = (owner, Take);
+    public UniqueFeed(IEnumerable<T> rows)
+        : base(rows) => _take = Take;
 
     public override T Next(VirtualUser user) => Give(user, user.TakeRow(this, _take));
 
     private int Take(VirtualUser user)
     {
-        var drone = _owner ?? user.Context.Drone;
+        var drone = user.Context.Drone;
         if (!_deals.TryGetValue(drone.Count, out var deal))
         {
-            var (counts, used) = drone == user.Context.Drone
-                ? user.Context.DealRows(Rows.Length)
-                : (Deal.Evenly(Rows.Length, drone.Count), 0);
+            var (counts, used) = user.Context.DealRows(Rows.Length);
             deal = _deals.GetOrAdd(drone.Count, new Deal(counts, used));
         }
 

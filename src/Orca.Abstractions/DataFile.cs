@@ -10,13 +10,13 @@ namespace Orca;
 /// folder. Read it before the iterations, not in each of them.
 /// </remarks>
 /// <param name="path">The file's path.</param>
-public sealed partial class DataFile(string path)
+public sealed class DataFile(string path)
 {
     private Notation? _culture;
     private string[]? _columns;
 
     /// <summary>Gets the file's name.</summary>
-    public string Name { get; private init; } = System.IO.Path.GetFileName(path);
+    public string Name { get; } = System.IO.Path.GetFileName(path);
 
     /// <summary>Gets the file's path.</summary>
     public string Path { get; } = path;

@@ -26,7 +26,4 @@ internal static partial class ElasticsearchLog
 
     [LoggerMessage(1722, LogLevel.Warning, "{Problem} This host keeps trying.")]
     public static partial void NotReplayed(this ILogger logger, Problem problem);
-
-    [LoggerMessage(1719, LogLevel.Warning, "Orca:Elasticsearch:{Key} has no effect: {Reason}")]
-    public static partial void NoEffect(ILogger logger, string key, string reason);
 }

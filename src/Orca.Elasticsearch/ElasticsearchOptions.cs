@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Orca.Elasticsearch;
 
@@ -21,6 +23,9 @@ public partial class ElasticsearchOptions
     /// <summary>Gets or sets the user's password. Default: none.</summary>
     public string? Password { get; set; }
 
+    /// <summary>Gets or sets a bearer token, which Orca sends if there is neither an API key nor a user. Default: none.</summary>
+    public string? BearerToken { get; set; }
+
     /// <summary>Gets or sets a PEM file with the certificate authorities to trust instead of the system's. Default: the system's.</summary>
     public string? CaFile { get; set; }
 
@@ -30,8 +35,41 @@ public partial class ElasticsearchOptions
     /// <summary>Gets or sets the address of Kibana, for dashboards and for a link to each stored run. To use a Kibana space, add <c>/s/</c> and its name. Default: none.</summary>
     public string? Kibana { get; set; }
 
+    /// <summary>Gets or sets the Kibana space, unless the address of Kibana names one. Default: none.</summary>
+    public string? KibanaSpace { get; set; }
+
     /// <summary>Gets or sets the local folder in which Orca buffers a run's results until Elasticsearch has accepted them. Default: the folder for reports.</summary>
     public string? Folder { get; set; }
+
+    /// <summary>
+    /// Gets or sets how the names of the data streams and indexes end: 1 to 80 of <c>a-z</c>, <c>0-9</c>, <c>.</c>, <c>_</c>, and <c>-</c>.
+    /// Default: the swarm's name.
+    /// </summary>
+    public string? Namespace { get; set; }
+
+    /// <summary>
+    /// Gets or sets how long intervals are kept, at least a day. It applies when Orca creates or updates its templates. Default: 90 days.
+    /// </summary>
+    public TimeSpan Retention { get; set; } = TimeSpan.FromDays(90);
+
+    /// <summary>
+    /// Gets or sets how long events are kept, at least a day. It applies when Orca creates or updates its templates. Default: 365 days.
+    /// </summary>
+    public TimeSpan EventRetention { get; set; } = TimeSpan.FromDays(365);
+
+    /// <summary>Gets or sets whether Orca compresses its requests. Default: <c>true</c>.</summary>
+    public bool Gzip { get; set; } = true;
+
+    /// <summary>Gets or sets how long a request may take, from 100 ms to 10 minutes. Default: 30 s.</summary>
+    public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Gets or sets how long a run waits at its end for its documents to be stored, at most 30 s. Default: 30 s.</summary>
+    public TimeSpan Drain { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Gets the addresses of Kibana, including the space.</summary>
+    internal string KibanaAddress => string.IsNullOrEmpty(KibanaSpace) || Kibana!.Contains("/s/", StringComparison.Ordinal)
+        ? Kibana!
+        : string.Join(',', Split(Kibana).Select(address => $"{address.TrimEnd('/')}/s/{Uri.EscapeDataString(KibanaSpace)}"));
 
     /// <summary>Returns what is wrong with the options. Doesn't connect to anything.</summary>
     internal IReadOnlyList<Problem> Validate()
@@ -51,7 +89,13 @@ public partial class ElasticsearchOptions
             Check(nameof(CaFile), $"is '{CaFile}', which can't be read: {error.Message.TrimEnd('.')}");
         }
 
-        ValidateLegacy(Check);
+        var isName = string.IsNullOrEmpty(Namespace) || ValidNamespace().IsMatch(Namespace);
+        Check(nameof(Namespace), isName ? null : $"is '{Namespace}'. Use 1 to 80 of a-z, 0-9, '.', '_' and '-'");
+        Check(nameof(Retention), Retention.TotalDays >= 1 ? null : $"is {Retention}, but it must be at least a day");
+        Check(nameof(EventRetention), EventRetention.TotalDays >= 1 ? null : $"is {EventRetention}, but it must be at least a day");
+        var isTimeout = RequestTimeout.TotalSeconds is >= 0.1 and <= 600;
+        Check(nameof(RequestTimeout), isTimeout ? null : $"is {RequestTimeout}, but it must be 100 ms to 10 minutes");
+        Check(nameof(Drain), Drain.TotalSeconds is >= 0 and <= 30 ? null : $"is {Drain}, but it must be 0 to 30 s");
         return problems;
 
         void Check(string option, string? fault)
@@ -79,4 +123,16 @@ public partial class ElasticsearchOptions
         : null).FirstOrDefault(fault => fault is not null);
 
     internal string GetFolder(string reports) => string.IsNullOrWhiteSpace(Folder) ? reports : Folder;
+
+    /// <summary>Returns the name under which a swarm's runs are stored.</summary>
+    internal string GetStoredName(string swarm) => string.IsNullOrEmpty(Namespace) ? swarm : Namespace;
+
+    internal void SetRetention(string path, JsonNode template)
+    {
+        var retention = path.EndsWith("events", StringComparison.Ordinal) ? EventRetention : Retention;
+        template["template"]?["lifecycle"]?["data_retention"] = $"{(long)Math.Ceiling(retention.TotalDays)}d";
+    }
+
+    [GeneratedRegex(@"^[a-z0-9][a-z0-9._-]{0,79}\z")]
+    private static partial Regex ValidNamespace();
 }

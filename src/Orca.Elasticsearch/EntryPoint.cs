@@ -7,5 +7,5 @@ namespace Orca.Elasticsearch;
 internal static class EntryPoint
 {
     public static void Add(OrcaLeaderBuilder leader, IConfiguration settings) =>
-        leader.AddElasticsearch((ElasticsearchOptions options) => settings.Bind(options));
+        leader.AddElasticsearch(settings.Bind);
 }

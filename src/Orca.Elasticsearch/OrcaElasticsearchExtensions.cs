@@ -1,13 +1,15 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Analysis.Trends;
 using Orca.Elasticsearch;
+using Orca.Hosting.Configuration;
 
 namespace Orca.Hosting;
 
 /// <summary>Stores runs in Elasticsearch or OpenSearch.</summary>
-public static partial class OrcaElasticsearchExtensions
+public static class OrcaElasticsearchExtensions
 {
     /// <summary>Stores each run in Elasticsearch or OpenSearch. If that fails, the run and its exit code stay the same.</summary>
     /// <param name="builder">The builder of a leader.</param>
@@ -19,8 +21,8 @@ public static partial class OrcaElasticsearchExtensions
         if (builder.Services.All(service => service.ImplementationType != typeof(ElasticsearchOptionsValidator)))
         {
             // Only once: the configuration would override what an earlier call configured.
-            builder.Services.AddOptions<ElasticsearchOptions>().BindConfiguration(ElasticsearchOptions.Section).PostConfigure<UnusedKeys>((options, keys) => keys.Warn(options)).ValidateOnStart();
-            builder.Services.AddSingleton<UnusedKeys>().AddHostedService<ReplayService>();
+            builder.Services.AddOptions<ElasticsearchOptions>().BindConfiguration(ElasticsearchOptions.Section).ValidateOnStart();
+            builder.Services.AddHostedService<ReplayService>();
             builder.Services.AddSingleton<IRunArchive>(static provider =>
             {
                 var store = provider.GetRequiredService<IOptions<ElasticsearchOptions>>().Value;
@@ -28,7 +30,6 @@ public static partial class OrcaElasticsearchExtensions
                 var clock = provider.GetRequiredService<TimeProvider>();
                 return new ElasticsearchArchive(store, host.Swarm, clock) { Folder = store.GetFolder(host.Out) };
             });
-            AddLegacyOptions(builder.Services);
             builder.Services.AddSingleton<IValidateOptions<ElasticsearchOptions>, ElasticsearchOptionsValidator>();
         }
 
@@ -46,8 +47,15 @@ public static partial class OrcaElasticsearchExtensions
     }
 }
 
-internal sealed class ElasticsearchOptionsValidator : IValidateOptions<ElasticsearchOptions>
+internal sealed class ElasticsearchOptionsValidator(IConfiguration configuration) : IValidateOptions<ElasticsearchOptions>
 {
-    public ValidateOptionsResult Validate(string? name, ElasticsearchOptions options) =>
-        options.Validate() is { Count: > 0 } problems ? ValidateOptionsResult.Fail(problems.Select(problem => problem.ToString())) : ValidateOptionsResult.Success;
+    public ValidateOptionsResult Validate(string? name, ElasticsearchOptions options)
+    {
+        string[] failures =
+        [
+            .. OptionsCheck.FindUnknownKeys<ElasticsearchOptions>(configuration, ElasticsearchOptions.Section),
+            .. options.Validate().Select(problem => problem.ToString()),
+        ];
+        return failures.Length > 0 ? ValidateOptionsResult.Fail(failures) : ValidateOptionsResult.Success;
+    }
 }

@@ -50,9 +50,6 @@ internal static partial class HostingLog
     [LoggerMessage(1833, LogLevel.Information, "Run {RunId} is older than Orca:KeepRuns, so its folder is removed.")]
     public static partial void Expired(ILogger logger, string runId);
 
-    [LoggerMessage(1890, LogLevel.Warning, "Orca:{Option} has no effect any more. Instead, {Replacement}")]
-    public static partial void NoEffect(ILogger logger, string option, string replacement);
-
     // These are in the dashboard's range, because users' alerts know them by these numbers.
     [LoggerMessage(1902, LogLevel.Warning, "Run {RunId} has lost its leader. This host takes it over, unless another leader does.")]
     public static partial void TakesOver(ILogger logger, string runId);

@@ -1,10 +1,9 @@
-using System.ComponentModel;
 using Orca.Plans;
 
 namespace Orca.Hosting;
 
 /// <summary>Options for the leader and drones of a host, bound from the configuration section <c>Orca</c>.</summary>
-public sealed partial class OrcaOptions
+public sealed class OrcaOptions
 {
     /// <summary>The configuration section that these options are bound from.</summary>
     public const string Section = "Orca";
@@ -26,9 +25,6 @@ public sealed partial class OrcaOptions
 
     /// <summary>Gets or sets the size limit of the package cache in bytes. Above the limit, Orca removes the oldest packages that no run needs, and the oldest files that tests wrote. Default: 10 GiB.</summary>
     public long CacheLimit { get; set; } = 10L << 30;
-
-    /// <summary>Gets or sets a tuning profile from earlier versions. The setting has no effect.</summary>
-    public OrcaProfile Profile { get; set; }
 
     /// <summary>Gets or sets whether the leader starts a new run, or takes over a run whose leader has died. Default: <see cref="LeaderMode.Start"/>.</summary>
     public LeaderMode Mode { get; set; }
@@ -231,18 +227,4 @@ public enum TestIsolation
 
     /// <summary>Tests run in the drone's process. Use this for debugging, and for hosts published as a single file. If a test crashes, so does the drone.</summary>
     InProcess,
-}
-
-/// <summary>How a process that generates load is tuned.</summary>
-public enum OrcaProfile
-{
-    /// <summary>The default settings of .NET. A test may block.</summary>
-    Default,
-
-    /// <summary>The same as <see cref="Default"/>.</summary>
-    Performance,
-
-    /// <summary>Use <see cref="Default"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Usual = Default,
 }

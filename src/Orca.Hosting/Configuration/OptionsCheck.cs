@@ -45,7 +45,7 @@ internal sealed class OptionsCheck(IServiceProvider services)
     {
         string[] known = [.. typeof(TOptions).GetProperties().Select(option => option.Name), .. subsections];
         return configuration.GetSection(section).GetChildren().Select(child => child.Key)
-            .Where(key => !known.Contains(key, StringComparer.OrdinalIgnoreCase) && !LegacyOptions.IsKey($"{section}:{key}"))
+            .Where(key => !known.Contains(key, StringComparer.OrdinalIgnoreCase))
             .Select(key => $"{section}:{key} isn't an option. {NearestName.Advice(key, known)}");
     }
 

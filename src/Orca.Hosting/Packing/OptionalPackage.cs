@@ -33,7 +33,7 @@ internal sealed record OptionalPackage(string Name)
     /// <summary>Adds the package's services, with the settings that have a value. Returns a problem if the package is missing.</summary>
     public Problem? AddTo(OrcaLeaderBuilder leader, string option, params (string Key, string? Value)[] settings)
     {
-        if (Find() is not { } package)
+        if (Find()?.GetType($"{Name}.EntryPoint") is not { } entryPoint)
         {
             var withTool = StartingTool.Folder is null ? "Start the test with 'orca run'" : $"Update the tool to {OrcaVersion.Number}";
             var otherWay = CanBorrow is null ? "Add it to the project" : withTool;
@@ -44,8 +44,8 @@ internal sealed record OptionalPackage(string Name)
         }
 
         var given = settings.Where(setting => setting.Value is not null).ToDictionary();
-        var add = package.GetType($"{Name}.EntryPoint")?.GetMethod("Add")!.CreateDelegate<Action<OrcaLeaderBuilder, IConfiguration>>();
-        (add ?? LegacyEntryPoint.Of(package))(leader, new ConfigurationBuilder().AddInMemoryCollection(given).Build());
+        var add = entryPoint.GetMethod("Add")!.CreateDelegate<Action<OrcaLeaderBuilder, IConfiguration>>();
+        add(leader, new ConfigurationBuilder().AddInMemoryCollection(given).Build());
         return null;
     }
 

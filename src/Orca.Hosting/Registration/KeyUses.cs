@@ -12,8 +12,6 @@ internal static class KeyUses
     // The first row that a host doesn't meet gives the reason. The name of a section stands for all its keys.
     private static readonly Need[] Needs =
     [
-        new("Profile", _ => false, "Orca tunes each process by itself"),
-
         new("Out Diagnose CountWork DiagnoseProcesses DiagnoseRedis DiagnoseOtlp DiagnoseOtlpToken", host => host.Leads, NoStart),
         new("Mode RunId Console Once Verbose MaxRuns HandOverRuns QueueTimeout Elasticsearch", host => host.Leads, NoStart),
         new("Package Version Plan Environment Set SendPackages Once", host => host.Starts, NoStart),

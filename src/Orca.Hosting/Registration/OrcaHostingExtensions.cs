@@ -20,7 +20,7 @@ namespace Orca.Hosting;
 /// Calling a method twice changes nothing but the options. Clock, sinks, health checks, and connection are services that a host can
 /// replace. The meter and the activity source are named <c>Orca</c>. Health checks: <c>orca-ready</c> (tag <c>ready</c>), <c>orca-live</c> (tag <c>live</c>).
 /// </remarks>
-public static partial class OrcaHostingExtensions
+public static class OrcaHostingExtensions
 {
     /// <summary>Adds a leader: the host runs one plan on the drones of its swarm, then stops with the run's exit code.</summary>
     /// <param name="builder">The host's builder.</param>
@@ -169,7 +169,6 @@ public static partial class OrcaHostingExtensions
         if (services.All(service => service.ServiceType != typeof(MemberLoops)))
         {
             services.AddOptions<OrcaOptions>().BindValues(OrcaOptions.Section);
-            LegacyOptions.AddTo(services);
             services.AddSingleton<OptionsCheck>();
             services.AddSingleton<IValidateOptions<OrcaOptions>, OrcaOptionsRules>();
             services.AddHostedService(provider => ActivatorUtilities.CreateInstance<UnusedKeysService>(provider, services));

@@ -11,6 +11,9 @@ namespace Orca.Packages;
 /// <summary>The assemblies that the host shares with test packages: Orca's own, and those that the contract's API uses.</summary>
 internal static partial class SharedAssemblies
 {
+    /// <summary>The oldest major version of Orca whose test packages load.</summary>
+    private const int OldestMajor = 2;
+
     /// <summary>Simple names, which are package IDs too, with the version of the host's assembly.</summary>
     public static FrozenDictionary<string, Version> All { get; } = Closure();
 
@@ -25,7 +28,7 @@ internal static partial class SharedAssemblies
     {
         if (IsOrca(name))
         {
-            return needed.Major >= 1 && new Version(needed.Major, needed.Minor) <= new Version(Contract.Major, Contract.Minor)
+            return needed.Major >= OldestMajor && new Version(needed.Major, needed.Minor) <= new Version(Contract.Major, Contract.Minor)
                 ? null
                 : new Problem($"{package} is built against {name} {needed.ToNormalizedString()}, but this Orca has {Contract.ToNormalizedString()}.")
                 {

@@ -153,7 +153,7 @@ public enum LostDronePolicy
 /// <param name="Min">The fewest drones to start with, at least 1.</param>
 /// <param name="Max">The most drones that can join, at least <paramref name="Min"/>.</param>
 /// <param name="Wait">How long the leader waits for more drones after the minimum has joined.</param>
-public sealed partial record Quorum(int Min, int Max, TimeSpan Wait)
+public sealed record Quorum(int Min, int Max, TimeSpan Wait)
 {
     /// <summary>Gets a quorum of one drone.</summary>
     public static Quorum One { get; } = Exactly(1);

@@ -4,7 +4,7 @@ using Orca.Plans.Schedule;
 namespace Orca.Plans;
 
 /// <summary>A scenario: one test with its load.</summary>
-public sealed partial record Scenario
+public sealed record Scenario
 {
     private readonly int? _maxUsers;
 

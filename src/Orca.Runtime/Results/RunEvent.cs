@@ -1,4 +1,3 @@
-using System.ComponentModel;
 
 namespace Orca.Results;
 
@@ -70,8 +69,4 @@ public enum RunEventKind
 
     /// <summary>Anything else that needs attention.</summary>
     Warning,
-
-    /// <summary>Never reported. Code for Orca 1.0 can refer to it.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    InvalidWindow,
 }

@@ -10,7 +10,7 @@ namespace Orca.Results;
 /// <summary>The distribution of times, for a heat map: the number of times in each bucket of a logarithmic scale. Bucket <c>i</c> begins at 10^(i/20) ns.</summary>
 /// <param name="First">The number of the bucket that the first count belongs to.</param>
 /// <param name="Counts">The counts, from the first bucket that isn't empty to the last one.</param>
-public sealed partial record TimeSpread(int First, [property: JsonConverter(typeof(CompactCountsConverter))] ImmutableArray<long> Counts)
+public sealed record TimeSpread(int First, [property: JsonConverter(typeof(CompactCountsConverter))] ImmutableArray<long> Counts)
 {
     /// <summary>The number of buckets for each factor of ten.</summary>
     public const int BucketsPerDecade = 20;

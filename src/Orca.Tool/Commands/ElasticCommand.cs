@@ -22,16 +22,15 @@ internal static class ElasticCommand
         new ElasticSetUpCommand(),
         new ElasticReplayCommand(),
         new ElasticFilesCommand(),
-        new ElasticDashboardsCommand(),
     };
 
     /// <summary>Reads the store's options for a command that runs no test.</summary>
-    public static Outcome<ElasticsearchOptions> ReadOptions(ParseResult parsed, Action<ElasticsearchOptions>? configure = null)
+    public static Outcome<ElasticsearchOptions> ReadOptions(ParseResult parsed)
     {
         var builder = CommandHost.Create(LogLevel.Warning);
         var leader = builder.AddOrcaLeader();
         CommandHost.AddElasticsearch(parsed, leader);
-        leader.AddElasticsearch(configure);
+        leader.AddElasticsearch();
         using var host = builder.Build();
         try
         {
@@ -65,23 +64,30 @@ internal sealed class ElasticSetUpCommand : ToolCommand
 /// <summary><c>orca elastic replay</c>: stores the documents that runs have left.</summary>
 internal sealed class ElasticReplayCommand : ToolCommand
 {
-    private readonly LegacyReplay _legacy = new();
-    private readonly Argument<string> _folder = new("folder") { Description = "The folder with the documents.", DefaultValueFactory = _ => new Orca.Hosting.OrcaOptions().Out };
+    private readonly Argument<string?> _folder = new("folder")
+    {
+        Description = $"The folder with the documents. Default: Orca:Elasticsearch:Folder, or {new OrcaOptions().Out}.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
 
     public ElasticReplayCommand()
         : base("replay", "Stores documents that runs couldn't store, because Elasticsearch was unavailable.", "orca elastic replay --elastic https://elastic.internal:9200", "orca elastic replay /var/lib/orca/reports")
     {
         Arguments.Add(_folder);
         this.AddOptions(RunOptions.Elastic, RunOptions.Kibana);
-        _legacy.AddTo(this);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
         OptionUses.Warn(parsed, "only 'orca elastic setup' imports the dashboards", RunOptions.Kibana);
-        return new CommandOutput(json: false).Text(ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems)
-            ? await _legacy.ReplayAsync(options, parsed, _folder, ct).ConfigureAwait(false)
-            : problems);
+        var output = new CommandOutput(json: false);
+        if (!ElasticCommand.ReadOptions(parsed).TryGet(out var options, out var problems))
+        {
+            return output.Problems(problems);
+        }
+
+        var folder = parsed.GetValue(_folder) ?? options.GetFolder(new OrcaOptions().Out);
+        return output.Text(await ElasticsearchStore.ReplayAsync(options, folder, ct).ConfigureAwait(false));
     }
 }
 

@@ -41,7 +41,8 @@ internal class ExampleCommand(string name, string description, params IReadOnlyL
     {
         if (!argument.HasDefaultValue)
         {
-            return new($"<{argument.Name}>", argument.Description ?? "");
+            var isOptional = argument.Arity.Equals(ArgumentArity.ZeroOrOne);
+            return new(isOptional ? $"[<{argument.Name}>]" : $"<{argument.Name}>", argument.Description ?? "");
         }
 
         var value = argument.GetDefaultValue();

@@ -38,11 +38,6 @@ internal abstract class SwarmCommand : ToolCommand
         }
 
         using var host = CommandHost.BuildObserver(parsed);
-        if (!string.IsNullOrWhiteSpace(host.Services.GetRequiredService<IConfiguration>()["Orca:SwarmKey"]))
-        {
-            await Console.Error.WriteLineAsync(Hosting.LegacyOptions.SwarmKeyRefusal).ConfigureAwait(false);
-        }
-
         try
         {
             var swarm = parsed.Get(RunOptions.Swarm) ?? host.Services.GetRequiredService<IConfiguration>()["Orca:Swarm"] ?? "default";

@@ -23,7 +23,6 @@ public sealed class EveryKeyTests
     private static readonly Probe[] Probes =
     [
         new("Cache=probe-cache", "probe-cache", "usual"),
-        new("Profile=Performance", "(?!)", "usual"),
         new("RunId=probe-run", "probe-run", "usual"),
         new("Set:tags.probe=probe-set", "probe-set", "usual"),
         new("Out=probe-out", "probe-out", "usual"),

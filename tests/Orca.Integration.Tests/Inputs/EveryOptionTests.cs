@@ -102,7 +102,7 @@ public sealed class EveryOptionTests
         "--rate 5 --users 5", "--users 5 --rate 5", "--threshold probe", "--param wort=1", "--set probe=1", "--quorum 7",
         "--from TARGET/other", "--within 37%", "--auth oauth2", "--account a:b", "--token-url probe", "--client a", "--scope a",
         "--client-secret-name a",
-        "--most 0", "--listen http://ENDPOINT", "--path /probe", "--host a/b", "--kibana probe", "--elastic probe", "--json", "--quiet",
+        "--listen http://ENDPOINT", "--path /probe", "--host a/b", "--kibana probe", "--elastic probe", "--json", "--quiet",
     ];
 
     // These need a browser, or a run in progress.
@@ -133,7 +133,7 @@ public sealed class EveryOptionTests
         "new --from ../requests.http", "report ../failed/other.json",
         "compare STORED/comparison/baseline STORED/comparison/new", "history --out STORED/..",
         "drones --redis REDIS", "runs --redis REDIS", "load none pause --redis REDIS", "stop none --redis REDIS",
-        "elastic setup --elastic TARGET", "elastic replay --elastic TARGET", "elastic files", "elastic dashboards",
+        "elastic setup --elastic TARGET", "elastic replay --elastic TARGET", "elastic files",
         "drone --redis REDIS --allow * --name one", "watch --redis REDIS --process IDLE", "dashboard --listen http://LISTEN",
     ];
 

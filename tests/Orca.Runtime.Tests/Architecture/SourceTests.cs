@@ -39,8 +39,7 @@ public sealed partial class SourceTests
     public void Namespaces_InLibraries_MatchTheFolders() =>
         Faults.None(
             from file in Files("src")
-            where !file.Contains("/Compatibility/", StringComparison.Ordinal) // These keep the namespaces of Orca 1.0.
-            let expected = NamespaceOf(IsReleasedOutput(file) ? file.Replace("/Outputs/", "/Results/", StringComparison.Ordinal) : file)
+            let expected = NamespaceOf(file)
             let actual = Namespaces().Matches(Text(file)).Select(match => match.Groups["name"].Value).ToArray()
             where !IsForOneFile(file) && !IsForOtherType(file) && (actual.Length != 1 || actual[0] != expected)
             select $"{file} has the namespace {string.Join(", ", actual)}, not {expected}");

@@ -233,6 +233,14 @@ public sealed class PackageResolverTests : IDisposable
     }
 
     [Fact]
+    public async Task ResolveAsync_ContractOfOrca1_AsksForANewBuild()
+    {
+        _shop.Add(TestPackage.WithTest("Acme.Tests").Contract("1.0.0"));
+
+        Assert.Equal("Build the package against Orca.Abstractions 3.0.", (await _shop.ProblemOfResolvingAsync("Acme.Tests")).Advice);
+    }
+
+    [Fact]
     public async Task ResolveAsync_NewerMajorOfASharedAssembly_PinsIt()
     {
         _shop.Add(TestPackage.WithTest("Acme.Tests").Depends("Mid", "1.0.0"), new TestPackage("Mid").Depends("Microsoft.Extensions.Primitives", "99.0.0"));

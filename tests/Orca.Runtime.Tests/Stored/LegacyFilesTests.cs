@@ -87,27 +87,6 @@ public sealed class LegacyFilesTests
         Assert.StartsWith("The plan has format 2, but this Orca reads format 1: update Orca", Workshop.OnlyProblem(ReadPlan("""{"format":2,"stages":[]}""")).What);
     }
 
-    [Fact]
-    public void Plan_BuiltInCode_EqualsItsFile()
-    {
-        var built = Orca.Plans.Plan.Build("shop", plan => plan
-            .Package("Orca.Samples.EchoTest@1.0.0").Target("http://127.0.0.1:18731/").Seed(42).WarmUp(TimeSpan.FromMilliseconds(500))
-            .Scenario("shop", shop => shop.Connections(ConnectionMode.PerUser).Load(Load.Rate(10).For(seconds: 2)))
-            .Threshold("shop errors < 1%").Threshold(that: "shop p99 < 5s", after: TimeSpan.FromSeconds(1))
-            .Limits(new() { Lateness = TimeSpan.FromSeconds(1) }));
-
-        Assert.Equal(PlanFile.Write(Workshop.Good(ReadPlan(Stored("orca.json")))), PlanFile.Write(Workshop.Good(built)));
-    }
-
-    [Fact]
-    public void ScenarioBuilder_AllSettings_ReachTheScenario()
-    {
-        var scenario = Workshop.Good(new RunPlanBuilder("shop").Scenario("buy", buy => buy
-            .Test("shop").MaxUsers(7).StartAfter(TimeSpan.FromSeconds(3)).Parameter("a", "b").Secret("key", "name").Load(Load.Rate(1).For(seconds: 1))).Build()).Scenarios[0];
-
-        Assert.Equal(("shop", 7, 4, "b", "name"), (scenario.Test, scenario.MaxUsers, scenario.End.Seconds, scenario.Parameters["a"].Text, scenario.Parameters["key"].Secret));
-    }
-
     private static Outcome<RunPlan> ReadPlan(string json) => PlanFile.Read([new PlanLayer("orca.json", json)], new PlanReadOptions());
 
     private static string Stored(string name) => File.ReadAllText(Repository.PathOf("tests", "Stored", "1.0", name));

@@ -10,12 +10,12 @@ public sealed partial class ArchitectureTests
     {
         ["Orca.Hosting"] =
         [
-            Root, "Compatibility", "Configuration", "Connectors", "Telemetry", "Packing", "Services", "Drones", "Watchers", "History",
+            Root, "Configuration", "Connectors", "Telemetry", "Packing", "Services", "Drones", "Watchers", "History",
             "Leaders", "Series", "Registration", "Live", "Commands", "Programs", "HttpFiles", "Sources",
         ],
         ["Orca.Tool"] =
         [
-            "Compatibility", "Output", "Reports", "Packing", "Servers", "Scripts", "Writing", "Translating",
+            "Output", "Reports", "Packing", "Servers", "Scripts", "Writing", "Translating",
             "Recordings/Words", "Recordings/Reading", "Recordings/Browser", "Recordings/Selecting", "Recordings/Explaining",
             "Recordings/Circuits", "Recordings/Tracing", "Recordings/Rehearsing", "Recordings", "Commands", Root,
         ],
@@ -24,16 +24,6 @@ public sealed partial class ArchitectureTests
         ["Orca.Diagnostics"] =
             ["Model", "Processes", "Symbols", "Profiling", "Counting", "EventPipe", "Heaps", "Otlp", "Watching", "Claims", "Rules", Root],
     };
-
-    /// <summary>Types that use a later folder. This list may only get shorter.</summary>
-    private static readonly (string Project, string Type, string Uses)[] AgainstTheOrder =
-    [
-        // The options of 1.0 are views of these, so these must hold the keys that only 1.0 had.
-        ("Orca.Hosting", "OrcaOptions", "Compatibility"),
-
-        // Its released property Result is the result of 1.0, which throws this exception.
-        ("Orca.Hosting", "LoadTestFailedException", "Compatibility"),
-    ];
 
     public static TheoryData<string> Projects => [.. Orders.Keys];
 
@@ -47,12 +37,7 @@ public sealed partial class ArchitectureTests
 
         Assert.Equal(order.Order(), places.Values.Select(place => place.Folder).Distinct().Order());
         Assert.Equal(order.Order(), across.SelectMany(use => new[] { use.From.Folder, use.To.Folder }).Distinct().Order());
-        Faults.None(
-            from use in backward
-            where !AgainstTheOrder.Contains((project, use.From.Type, use.To.Folder))
-            select $"{use.From.Folder} → {use.To.Folder}: {use.Member} uses {use.To.Type}");
-        Assert.Empty(AgainstTheOrder.Where(allowed => allowed.Project == project)
-            .Except(backward.Select(use => (project, use.From.Type, use.To.Folder))));
+        Faults.None(backward.Select(use => $"{use.From.Folder} → {use.To.Folder}: {use.Member} uses {use.To.Type}"));
     }
 
     [Theory]
@@ -65,7 +50,7 @@ public sealed partial class ArchitectureTests
             .TakeWhile(line => line.StartsWith('|'));
         var named = table.SelectMany(row => row.Split('|')[1].Split('`').Where((_, index) => index % 2 == 1));
 
-        Assert.Equal(Orders[project].Except([Root, "Compatibility"]).Select(Path.GetFileName), named.Select(Path.GetFileName));
+        Assert.Equal(Orders[project].Except([Root]).Select(Path.GetFileName), named.Select(Path.GetFileName));
     }
 
     [Fact]
@@ -84,7 +69,6 @@ public sealed partial class ArchitectureTests
             from file in Directory.EnumerateFiles(root, "*.cs", SearchOption.AllDirectories)
             let folder = Path.GetRelativePath(root, Path.GetDirectoryName(file)!).Replace('\\', '/')
             where folder.Split('/')[0] is not ("bin" or "obj")
-            orderby folder == "Compatibility" // It has only the old members of a partial type.
             let text = File.ReadAllText(file)
             from type in Declarations().Matches(text).Select(match => match.Groups["name"].Value)
             select (Name: $"{Namespace().Match(text).Groups[1]}.{type}", Place: new Place(folder == "." ? Root : folder, Root, type));

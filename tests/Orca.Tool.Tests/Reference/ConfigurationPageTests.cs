@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Reflection;
 using Orca.Dashboard;
 using Orca.Elasticsearch;
@@ -28,17 +27,14 @@ public sealed class ConfigurationPageTests
 
     private static (string, string) List<TOptions>(string section) => (
         typeof(TOptions).Name,
-        Table(["Key", "Meaning", "Default"], typeof(TOptions).GetProperties().Where(IsCurrent).Select(key => Describe(section, key))));
+        Table(["Key", "Meaning", "Default"], typeof(TOptions).GetProperties().Select(key => Describe(section, key))));
 
     private static string[] Describe(string section, PropertyInfo key)
     {
         var (type, cells) = (Nullable.GetUnderlyingType(key.PropertyType) ?? key.PropertyType, SplitDefault(XmlComments.Summary(key)));
-        var values = type.GetFields().Where(field => type.IsEnum && field.IsLiteral && IsCurrent(field))
+        var values = type.GetFields().Where(field => type.IsEnum && field.IsLiteral)
             .Select(value => $"<br>`{value.Name}`: {XmlComments.Summary(value)}");
         var item = type.GenericTypeArguments.Length switch { 1 => ":<n>", 2 => ":<name>", _ => "" };
         return [$"`{section}:{key.Name}{item}`", cells[0] + string.Concat(values), cells[1] == "no" ? "`false`" : cells[1]];
     }
-
-    // Hidden members are the names of earlier versions.
-    private static bool IsCurrent(MemberInfo member) => !member.IsDefined(typeof(EditorBrowsableAttribute));
 }

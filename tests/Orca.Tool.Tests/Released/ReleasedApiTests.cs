@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Orca.TestKit;
 
 namespace Orca.Tests.Released;
@@ -12,21 +13,59 @@ public sealed class ReleasedApiTests
         public class Basket<T> { public void Add<TItem>() where TItem : class { } }
         """;
 
+    private static readonly string[] Libraries =
+    [
+        "Orca.Abstractions", "Orca.Runtime", "Orca.Hosting", "Orca.Elasticsearch", "Orca.Dashboard", "Orca.SignalR", "Orca.Pages",
+        "Orca.Blazor",
+    ];
+
+    /// <summary>The changes that have a step in the changelog: a whole type, or a type and the names of its members.</summary>
+    private static readonly string[] Exceptions =
+    [
+        // The API of 1.0, and the profile that had no effect.
+        "Orca.DataFeed`1: Circular Random Unique",
+        "Orca.DataFile: Beside",
+        "Orca.Plans.Plan",
+        "Orca.Plans.ScenarioBuilder",
+        "Orca.Plans.RunPlanBuilder: Package Build",
+        "Orca.Plans.Scenario: Connections",
+        "Orca.Plans.Quorum: Of",
+        "Orca.Results.IntervalErrors",
+        "Orca.Results.IntervalStep",
+        "Orca.Results.IntervalTimes",
+        "Orca.Results.TimeSpread: BeginOf",
+        "Orca.Results.RunEventKind: InvalidWindow",
+        "Orca.Results.Console.ConsoleSinkOptions: Colour",
+        "Orca.Hosting.LoadTestHost",
+        "Orca.Hosting.RunOnceOptions",
+        "Orca.Hosting.RunOnceResult",
+        "Orca.Hosting.OrcaRunResult",
+        "Orca.Hosting.OrcaMemberOptions",
+        "Orca.Hosting.OrcaLeaderOptions",
+        "Orca.Hosting.OrcaDroneOptions",
+        "Orca.Hosting.OrcaSwarmOptions",
+        "Orca.Hosting.OrcaProfile",
+        "Orca.Results.Elasticsearch.DashboardImport",
+        "Orca.Results.Elasticsearch.ElasticsearchOptions",
+        "Orca.Results.Elasticsearch.ElasticsearchStore",
+        "Orca.Results.Elasticsearch.ReplayResult",
+        "Orca.Results.Elasticsearch.StoreSetUpResult",
+        "Orca.Elasticsearch.ElasticsearchOptions: SetUp Spool SpoolLimit",
+    ];
+
     // If this fails, restore the record from git. A release can't change afterwards.
     [Fact]
     public void Record_OfTheRelease_NeverChanges() =>
         Assert.Equal("c7e6e5ca4d5d1b31e14ccdf251c799a670674340635965e3b443e38649fd9c36", FrozenFolder.Hash(ReleasedRecord.PathOf(".")));
 
-    [Theory]
-    [InlineData("Orca.Abstractions")]
-    [InlineData("Orca.Runtime")]
-    [InlineData("Orca.Hosting")]
-    [InlineData("Orca.Elasticsearch")]
-    [InlineData("Orca.Dashboard")]
-    [InlineData("Orca.SignalR")]
-    [InlineData("Orca.Pages")]
-    [InlineData("Orca.Blazor")]
-    public void PublicApi_AsBuilt_BreaksNoProgram(string library) => Faults.None(ReleasedRecord.FindBreaks(library));
+    [Fact]
+    public void PublicApi_AsBuilt_BreaksNoProgram()
+    {
+        var breaks = Libraries.SelectMany(ReleasedRecord.FindBreaks).ToList();
+
+        Faults.None(breaks.Where(fault => !Exceptions.Any(exception => Covers(exception, fault))));
+        Assert.All(Exceptions, exception => Assert.Contains(breaks, fault => Covers(exception, fault)));
+    }
 
     [Theory]
     [InlineData("Red, Green", "Green, Red", true)]
@@ -50,6 +89,13 @@ public sealed class ReleasedApiTests
     [InlineData("public class", "public interface IMore { void Go(); } public class", false)]
     public void FindBreaks_ChangedLibrary_TellsBreaksFromAdditions(string before, string after, bool breaks) =>
         Assert.Equal(breaks, ApiRecord.FindBreaks(Describe(Library), Describe(Library.Replace(before, after))).Any());
+
+    // A type takes along the members of other types that use it.
+    private static bool Covers(string exception, string fault) => exception.Split(": ") is [var type, var members]
+        ? fault.Split(": ", 3) is [_, var owner, var fact]
+            && owner == type
+            && Regex.IsMatch(fact, $@"(^| |[gs]et_)({members.Replace(' ', '|')})(\(|`| =| can omit )")
+        : Regex.IsMatch(fault, $@"{Regex.Escape(exception)}\b");
 
     private static string[] Describe(string source) => ApiRecord.Of(Assembly.Load(TestCompiler.Compile("Shop", source)));
 }

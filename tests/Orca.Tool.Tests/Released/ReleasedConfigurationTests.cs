@@ -19,7 +19,12 @@ public sealed class ReleasedConfigurationTests
     private static readonly string[] Required =
         ["Orca:Plan=orca.json", "Orca:AllowedPackages:0=*", "Orca:Redis:Endpoints:0=redis.example:6379", "Orca:Elasticsearch:Url=https://elastic.example"];
 
-    public static TheoryData<string> Lines => [.. File.ReadLines(ReleasedRecord.PathOf("configuration.txt"))];
+    // The changelog has a step for this key, which had no effect.
+    public static TheoryData<string> Lines =>
+    [
+        .. File.ReadLines(ReleasedRecord.PathOf("configuration.txt"))
+            .Where(line => !line.StartsWith("Orca:Profile=", StringComparison.Ordinal)),
+    ];
 
     [Theory]
     [MemberData(nameof(Lines))]

@@ -79,7 +79,7 @@ public sealed class ConsoleSink : IRunSink
 }
 
 /// <summary>Options of the console sink.</summary>
-public sealed partial record ConsoleSinkOptions
+public sealed record ConsoleSinkOptions
 {
     /// <summary>Gets whether to write only the verdict, its reasons, and the path of the report at the end. Default: no.</summary>
     public bool Quiet { get; init; }

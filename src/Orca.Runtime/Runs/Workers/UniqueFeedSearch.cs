@@ -14,9 +14,8 @@ internal static class UniqueFeedSearch
     public static bool FindsDroneIndex(Assembly code) => ListCode(code).Where(assembly => assembly != typeof(UniqueFeedSearch).Assembly)
         .Any(assembly => Uses(assembly, nameof(DroneInfo), $"get_{nameof(DroneInfo.Index)}", nameof(DroneInfo.Deconstruct)));
 
-    // The feeds of Orca 1.0 come from a generic type, whose name is hidden in a signature.
     private static bool Uses(Assembly assembly, string type, params string[] members) =>
-        CompiledCode.FindUses(assembly, members).Exists(owner => (owner ?? nameof(DataFeed)) == type);
+        CompiledCode.FindUses(assembly, members).Contains(type);
 
     /// <summary>Lists an assembly, those that are loaded beside it, and its libraries.</summary>
     public static IEnumerable<Assembly> ListCode(Assembly code)

@@ -1,5 +1,5 @@
 // Shows the planned stages and the events on the time axis of the charts.
-const signs = { droneLost: '✕', droneFailed: '✕', thresholdFailed: '!', epochChanged: '↻', loadChanged: '⇅', phase: '▸', stopRequested: '■', warning: '!', invalidWindow: '!', droneDropped: '–', droneDeclined: '–', droneJoined: '+' };
+const signs = { droneLost: '✕', droneFailed: '✕', thresholdFailed: '!', epochChanged: '↻', loadChanged: '⇅', phase: '▸', stopRequested: '■', warning: '!', droneDropped: '–', droneDeclined: '–', droneJoined: '+' };
 
 const strip = () => {
   const host = byId('strip');

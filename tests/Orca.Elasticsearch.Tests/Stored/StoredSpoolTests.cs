@@ -6,11 +6,11 @@ using Orca.TestKit;
 namespace Orca.Tests.Elasticsearch;
 
 /// <summary>The spool in these tests was left by Orca 1.0, which counted 53 documents in it.</summary>
-public sealed class LegacyStoreTests : IDisposable
+public sealed class StoredSpoolTests : IDisposable
 {
     private readonly TempFolder _spool = new();
 
-    public LegacyStoreTests()
+    public StoredSpoolTests()
     {
         Directory.CreateDirectory(_spool.At("run"));
         foreach (var segment in Directory.GetFiles(Repository.PathOf("tests", "Stored", "1.0", "spool")))
@@ -31,7 +31,8 @@ public sealed class LegacyStoreTests : IDisposable
     public async Task Replay_Spool_StoresEveryDocumentUnchanged()
     {
         await using var server = await FakeElasticsearch.StartAsync();
-        var sources = Segments.SelectMany(File.ReadAllLines).Where(line => line.StartsWith("{\"@timestamp", StringComparison.Ordinal)).Select(line => JsonNode.Parse(line)!.ToJsonString()).ToList();
+        var sources = Segments.SelectMany(File.ReadAllLines).Where(line => line.StartsWith("{\"@timestamp", StringComparison.Ordinal))
+            .Select(line => JsonNode.Parse(line)!.ToJsonString()).ToList();
         var replay = CreateReplay(server);
 
         Assert.Null(await replay.RunAsync(Ct));
@@ -99,33 +100,9 @@ public sealed class LegacyStoreTests : IDisposable
         await using var server = await FakeElasticsearch.StartAsync();
         var path = _spool.Write("new" + DocumentFile.Extension, "{\"version\":2}\n");
 
-        Assert.Equal($"{path} has format 2, but this Orca reads format 1: update Orca.", (await CreateReplay(server).RunAsync(Ct))!.ToString());
+        Assert.Equal(
+            $"{path} has format 2, but this Orca reads format 1: update Orca.", (await CreateReplay(server).RunAsync(Ct))!.ToString());
         Assert.True(File.Exists(path));
-    }
-
-    [Fact]
-    public async Task Store_OldOptions_ReachTheServer()
-    {
-        await using var server = new FakeElasticsearch { Authorization = "Bearer token" };
-        await server.StartListeningAsync();
-        var store = Workshop.Good(Orca.Results.Elasticsearch.ElasticsearchStore.Of(new() { Url = server.Url, Kibana = server.Url, KibanaSpace = "load", BearerToken = "token", Namespace = "team" }));
-        using var http = store.MakeHttpClient();
-
-        Assert.Contains("Created _data_stream/orca-intervals-team.", Workshop.Good(await store.SetUpAsync("default", Ct)).Done);
-        Assert.Contains($"{server.Url}/s/load/app/dashboards#/view/orca-run", Workshop.Good(await store.ImportDashboardsAsync(Ct)).Dashboards);
-        Assert.True((await http.GetAsync(server.Url, Ct)).IsSuccessStatusCode);
-    }
-
-    [Fact]
-    public void Options_RetentionAndSpace_ChangeTemplatesAndAddress()
-    {
-        var options = new ElasticsearchOptions { Kibana = "http://127.0.0.1/", KibanaSpace = "load", Retention = TimeSpan.FromDays(7), EventRetention = TimeSpan.FromDays(30) };
-        var templates = JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!.AsObject().ToList();
-
-        templates.ForEach(template => options.SetRetention(template.Key, template.Value!));
-
-        Assert.Equal(["7d", "30d"], templates.Select(template => template.Value!["template"]?["lifecycle"]?["data_retention"]?.ToString()).OfType<string>());
-        Assert.Equal("http://127.0.0.1/s/load", options.KibanaAddress);
     }
 
     private FolderReplay CreateReplay(FakeElasticsearch server) => new(new() { Url = server.Url }, _spool.Path, new FastClock());
