@@ -8,7 +8,7 @@ using Orca.Hosting.Telemetry;
 
 namespace Orca.OpenTelemetry;
 
-/// <summary>Sends a host's meter through OpenTelemetry's OTLP exporter. Programs of Orca 2.1 create this type by its name.</summary>
+/// <summary>Sends a host's meter through OpenTelemetry's OTLP exporter.</summary>
 /// <remarks>Counters are cumulative by default, so the next export makes up for one that failed.</remarks>
 internal sealed class OtlpExporter(Uri address, IMeterFactory meters, TimeProvider clock) : IMetricsExporter, IDisposable
 {

@@ -89,18 +89,11 @@ public sealed class AccessTests : HostedDashboard
     }
 
     [Fact]
-    public async Task Cookie_ThatIsTheToken_WorksAndIsReplacedOnce()
+    public async Task Cookie_ThatIsTheToken_IsRejected()
     {
         Client.DefaultRequestHeaders.Clear();
-        Client.DefaultRequestHeaders.Add("Cookie", $"orca{Client.BaseAddress!.Port}={Token}");
-        using var first = await Client.GetAsync("api/runs", Ct);
-        var signed = first.Headers.GetValues("Set-Cookie").Single().Split("; ")[0];
-        Client.DefaultRequestHeaders.Clear();
-        Client.DefaultRequestHeaders.Add("Cookie", signed);
-        using var second = await Client.GetAsync("api/runs", Ct);
 
-        Assert.DoesNotContain(Token, signed, StringComparison.Ordinal);
-        Assert.Equal((200, 200, false), ((int)first.StatusCode, (int)second.StatusCode, second.Headers.Contains("Set-Cookie")));
+        Assert.Equal(401, await StatusOfAsync("GET api/runs", $"Cookie: orca{Client.BaseAddress!.Port}={Token}"));
     }
 
     [Theory]

@@ -77,13 +77,6 @@ public sealed class RunOptionsTests : IDisposable
         Outcome<Orca.Plans.RunPlan> Build(string path, string value) => builder.Build(Workshop.Good(load.ToLayers(new Dictionary<string, string> { [path] = value })));
     }
 
-    [Theory]
-    [InlineData("localhost:1", "Endpoints__0=localhost:1")]
-    [InlineData("rediss://ann:p%40w@localhost:1/0", "Endpoints__0=localhost:1 User=ann Password=p@w Tls=True Database=0")]
-    public void Redis_ForAnOlderProgram_IsExportedWithAllThatItNames(string address, string expected) => Assert.Equal(
-        expected.Split(' ').Select(setting => $"Orca__Redis__{setting}"),
-        Orca.Hosting.Connectors.RedisAddress.ToEnvironment(address).Select(setting => $"{setting.Key}={setting.Value}"));
-
     [Fact]
     public void Parse_EachNameOfEachOption_IsReadByToolAndProgram() => Assert.All(RunOptions.All, option =>
     {

@@ -125,15 +125,6 @@ internal sealed class AccessGuard(IOptions<DashboardOptions> configured, TimePro
         return true;
     }
 
-    /// <summary>Replaces a cookie that is a token, as those of Orca 2.1 are, with a signed one.</summary>
-    public void ReplacePlainCookie(HttpContext context, string root)
-    {
-        if (GetCookie(context) is { } cookie)
-        {
-            TrySignIn(context, cookie, root);
-        }
-    }
-
     // ASP.NET Core runs such an endpoint only after its authorization has succeeded.
     private static bool RequiresAuthorization(Endpoint endpoint) => endpoint.Metadata.GetMetadata<IAuthorizeData>() is not null && endpoint.Metadata.GetMetadata<IAllowAnonymous>() is null;
 
@@ -161,7 +152,7 @@ internal sealed class AccessGuard(IOptions<DashboardOptions> configured, TimePro
     private bool MayUseToken(HttpContext context) => _options.Token is not null || LocalRequest.IsDirect(context);
 
     private Right GetRightOfCookie(HttpContext context) => GetCookie(context) is { } cookie
-        ? GetRight(context, token => SignedCookie.IsValid(cookie, token, clock.GetUtcNow()) || Matches(cookie, token))
+        ? GetRight(context, token => SignedCookie.IsValid(cookie, token, clock.GetUtcNow()))
         : Right.None;
 
     private Right GetRight(HttpContext context, Func<string, bool> proves)

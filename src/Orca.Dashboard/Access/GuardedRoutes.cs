@@ -81,7 +81,6 @@ internal sealed class GuardedRoutes(IEndpointRouteBuilder routes, AccessGuard gu
 
         if (visit.Right != Right.None)
         {
-            guard.ReplacePlainCookie(visit.Context, visit.Root);
             return null;
         }
 

@@ -47,27 +47,6 @@ internal static class RedisAddress
         return options.Endpoints.Count == 0 ? $"names no server. {Advice}" : null;
     }
 
-    /// <summary>Returns the environment variables for what a valid address names, and for nothing else.</summary>
-    /// <param name="text">The address.</param>
-    /// <param name="isTlsConfigured">Whether the environment decides on TLS. If not, a server that implies TLS names it.</param>
-    public static Dictionary<string, string> ToEnvironment(string text, bool isTlsConfigured = false)
-    {
-        // What the address names is the same, whatever was set before.
-        RedisOptions one = new(), other = new() { Tls = true, Database = 1, ConnectTimeout = default, Timeout = default };
-        one.GivenTls = isTlsConfigured ? false : null;
-        Read(text, one);
-        Read(text, other);
-        return List(one).Intersect(List(other)).Where(setting => setting.Value is not null).ToDictionary(setting => $"Orca__Redis__{setting.Key}", setting => $"{setting.Value}");
-
-        static (string Key, object? Value)[] List(RedisOptions options) =>
-        [
-            .. options.Endpoints.Select((endpoint, i) => ($"Endpoints__{i}", (object?)endpoint)),
-            ("User", options.User), ("Password", options.Password), ("Tls", options.Tls), ("TlsHost", options.TlsHost),
-            ("Database", options.Database), ("ConnectTimeout", options.ConnectTimeout), ("Timeout", options.Timeout),
-            ("ServiceName", options.ServiceName), ("SentinelPassword", options.SentinelPassword),
-        ];
-    }
-
     private static bool IsKindOfServer(string item) =>
         item.Split('=', 2) is [var key, _] && key.Trim().Equals("defaults", StringComparison.OrdinalIgnoreCase);
 

@@ -33,8 +33,7 @@ internal interface IMetricsExporter
     string Address { get; }
 
     /// <summary>Gets whether an export has what the counters added since the last one, instead of their totals.</summary>
-    /// <remarks>It has a default, because the exporter can come from a tool of Orca 2.1.</remarks>
-    bool SendsDeltas => false;
+    bool SendsDeltas { get; }
 
     /// <summary>Begins to listen to the meter, unless it already does. Returns why it can't, or null.</summary>
     Problem? Start();

@@ -4,7 +4,6 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
-using Orca.Hosting.Connectors;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Packing;
 using Orca.Hosting.Sources;
@@ -38,7 +37,6 @@ internal static class ProgramCommand
             return output.Problem(problem);
         }
 
-        await WarnOfDroppedEnvironmentsAsync(program, arguments, ct).ConfigureAwait(false);
         var chosen = await LentPackages.ChooseAsync(program.Name, arguments, ct).ConfigureAwait(false);
         if (!chosen.TryGet(out var lent, out var problems))
         {
@@ -48,22 +46,6 @@ internal static class ProgramCommand
         using (lent)
         {
             return await PrepareAndRunAsync(program, arguments, parsed, push, lent, ct).ConfigureAwait(false);
-        }
-    }
-
-    private static async Task WarnOfDroppedEnvironmentsAsync(RunSource program, List<string> arguments, CancellationToken ct)
-    {
-        var parsed = new Command("load-test").AddOptions(RunOptions.Environment).Parse(arguments, ProgramArguments.Syntax);
-        if (parsed.GetAll(RunOptions.Environment).ToList() is not [_, .., var last])
-        {
-            return;
-        }
-
-        var read = await ProgramPackages.ReadAsync(program.Name, ct).ConfigureAwait(false);
-        if (read.TryGet(out var packages, out _) && Version.Parse(packages.Release.Split('-')[0]) < new Version(2, 7))
-        {
-            var warning = $"{Path.GetFileName(program.Name)} uses Orca {packages.Release}, which applies only the last environment";
-            await Console.Error.WriteLineAsync($"{warning}, '{last}'. To apply all, update it to 2.7 or later.").ConfigureAwait(false);
         }
     }
 
@@ -109,7 +91,7 @@ internal static class ProgramCommand
             }
 
             await WarnOfOtherMajorAsync(program, packed).ConfigureAwait(false);
-            AddSwarm(environment, packed, isPushed, parsed.Get(RunOptions.Redis)!);
+            AddSwarm(environment, packed, isPushed);
         }
 
         return await reaching.ConfigureAwait(false) is { } away
@@ -154,11 +136,11 @@ internal static class ProgramCommand
             return problems;
         }
 
-        var undelivered = feed is not null ? await packed.PushAsync(feed, ct).ConfigureAwait(false) : CheckSending(packed);
+        var undelivered = feed is not null ? await packed.PushAsync(feed, ct).ConfigureAwait(false) : null;
         return undelivered is null ? packed : undelivered;
     }
 
-    private static void AddSwarm(Dictionary<string, string> environment, PackedProject packed, bool isPushed, string redis)
+    private static void AddSwarm(Dictionary<string, string> environment, PackedProject packed, bool isPushed)
     {
         if (!isPushed)
         {
@@ -168,13 +150,6 @@ internal static class ProgramCommand
         environment["Orca__Package"] = packed.Id;
         environment["Orca__Version"] = packed.Version;
         environment["Orca__Feeds__packed"] = packed.Feed;
-
-        // A program that is built with Orca 2.0 reads the address only from here. Before 2.5, it doesn't turn TLS on by itself.
-        var isTlsConfigured = ConfiguredValues.FromEnvironment()["Redis:Tls"] is { Length: > 0 };
-        foreach (var (name, value) in RedisAddress.ToEnvironment(redis, isTlsConfigured))
-        {
-            environment[name] = value;
-        }
     }
 
     private static async Task<Outcome<string[]>> GetCommandAsync(
@@ -197,11 +172,6 @@ internal static class ProgramCommand
         : push is not null && parsed.Has(RunOptions.NoPush) ? RunOptions.BothPushOptions
         : parsed.Errors.FirstOrDefault(error => error.SymbolResult is OptionResult) is { } invalid ? new(invalid.Message)
         : !ProjectSearch.IsProgram(program.Name) ? new($"{Path.GetFileName(program.Name)} can't run on a swarm, because it doesn't use Orca.Sdk.") { Advice = $"Begin the file with '#:sdk Orca.Sdk@{OrcaVersion.Number}'." }
-        : null;
-
-    // A program leads with the version of Orca that it's built with.
-    private static Problem? CheckSending(PackedProject packed) => PackageFile.Read(packed.Package).TryGet(out var file, out _) && file.Orca is { Major: 2, Minor: 0 }
-        ? new($"{packed.Id} is built with Orca 2.0, which needs a feed for a swarm.") { Advice = $"Add --push FEED, or update it to Orca.Sdk {OrcaVersion.Number}." }
         : null;
 
     // To write its plan, the program checks all arguments, and reports what is wrong with them.

@@ -39,7 +39,6 @@ internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
             return problems;
         }
 
-        // Programs of 2.0 borrow nothing.
         var release = packages.Release;
         var isOfThisMajor = release.Split('.')[0] == OrcaVersion.Number.Split('.')[0];
         (OptionalPackage Package, bool IsNeeded)[] wanted =
@@ -48,7 +47,7 @@ internal sealed class LentPackages(DirectoryInfo? fetched) : IDisposable
             (OptionalPackage.OpenTelemetry, wantsExport && !isOfThisMajor),
         ];
         var missing = wanted.Where(one => one.IsNeeded && !packages.Versions.ContainsKey(one.Package.Name)).ToList();
-        if (missing is [] || release.StartsWith("2.0.", StringComparison.Ordinal))
+        if (missing is [])
         {
             return Own;
         }

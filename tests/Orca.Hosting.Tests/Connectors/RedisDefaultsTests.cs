@@ -91,12 +91,6 @@ public sealed class RedisDefaultsTests
     }
 
     [Theory]
-    [InlineData(false, "True")]
-    [InlineData(true, null)]
-    public void ToEnvironment_ServerImpliesTls_TellsAReleasedProgramUnlessTheUserDid(bool isTlsConfigured, string? expected) =>
-        Assert.Equal(expected, RedisAddress.ToEnvironment($"{Managed}:10000", isTlsConfigured).GetValueOrDefault("Orca__Redis__Tls"));
-
-    [Theory]
     [InlineData("redis.example,ssl=true", "no connection; does a server listen there on port 6379, with TLS?")]
     [InlineData("redis.example:6380,ssl=true", "no connection; does a server listen there, with TLS?")]
     public void Explain_NoConnection_NamesAPortThatTheAddressLacks(string address, string expected)
