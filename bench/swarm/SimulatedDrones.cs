@@ -67,11 +67,6 @@ internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds,
             Location = Setting.Locations[number % Setting.Locations.Length],
             State = MemberState.Joined,
             Check = new() { ConnectMs = 1 },
-            Level = ProtocolLevel.Current,
-            FollowsChanges = true,
-            FollowsShifts = true,
-            FollowsExactSchedule = true,
-            WorksWithSpares = true,
         });
         return [.. arePods ? numbered.Select(AsPod) : numbered];
 

@@ -32,7 +32,7 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
     public ImmutableArray<LoadChange> Changes => Progress?.Document.AllChanges ?? [];
 
     /// <summary>Gets the scenarios whose load can be changed now.</summary>
-    public IEnumerable<Scenario> Changeable => Progress is { Report: not null, Document: { Phase: RunPhase.Running, Changes: not null } }
+    public IEnumerable<Scenario> Changeable => Progress is { Report: not null, Document: { Phase: RunPhase.Running } }
         ? Progress.Plan.Scenarios.Where(scenario => !scenario.Load.Any(stage => stage is IterationsStage))
         : [];
 

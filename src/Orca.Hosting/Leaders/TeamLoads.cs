@@ -28,7 +28,7 @@ internal sealed class TeamLoads(SwarmWatch swarm, RunBoard board)
             }
 
             if (stored.TryGetValue("run", out var register) && SwarmJson.ReadRun(register).TryGet(out var document, out _)
-                && document.Phase < RunPhase.Draining && AnnouncedPlan.Read(document).TryGet(out var plan, out _))
+                && document.Phase < RunPhase.Draining && document.ReadPlan().TryGet(out var plan, out _))
             {
                 loads.Add(new(run.Run, run.Team!, FindPeak(plan, document, reply.Time)));
             }

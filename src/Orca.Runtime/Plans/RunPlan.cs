@@ -120,7 +120,7 @@ public sealed record RunPlan
     internal RunPlan After(ImmutableArray<LoadChange> changes) =>
         changes.IsEmpty ? this : this with { Scenarios = [.. Scenarios.Select(scenario => scenario.After(changes))] };
 
-    /// <summary>Returns the plan with a time in place of each rate stage's iterations. All versions can read that.</summary>
+    /// <summary>Returns the plan with a time in place of each rate stage's iterations. Reports have that form.</summary>
     internal RunPlan WithTimedRates() => this with
     {
         Scenarios =
@@ -132,8 +132,12 @@ public sealed record RunPlan
         ],
     };
 
-    /// <summary>Returns the plan with <see cref="Scenario.HasOldSchedule"/> in all scenarios.</summary>
-    internal RunPlan WithOldSchedule() => this with { Scenarios = [.. Scenarios.Select(one => one with { HasOldSchedule = true })] };
+    /// <summary>Keeps the thresholds from which a drone learns which of its failures are counted, and which requests to time.</summary>
+    internal RunPlan ForDroneIn(string? location) => this with
+    {
+        Thresholds = Thresholds.RemoveAll(
+            one => one.Statistic.OfRequests is null && (one.Stage is not null || (one.Location ?? location) != location)),
+    };
 }
 
 /// <summary>What happens if a drone is lost under load.</summary>

@@ -39,10 +39,6 @@ public sealed record Scenario
     /// <summary>Gets the run time at which the last stage ends.</summary>
     public TimeSpan End => StartAfter + TimeSpan.FromTicks(Load.Sum(stage => stage.Duration.Ticks));
 
-    /// <summary>Gets whether the scenario runs as in Orca 2.3, because a drone or the leader knows no other schedule.</summary>
-    /// <remarks>All drones must count arrivals alike, or they would repeat or skip some, and deal unique rows differently.</remarks>
-    internal bool HasOldSchedule { get; init; }
-
     /// <summary>Gets the number of slots that arrivals go round, or null for all. See <see cref="FewUsers"/>.</summary>
     internal int? ArrivalSlots { get; init; }
 

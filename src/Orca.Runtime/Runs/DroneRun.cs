@@ -105,11 +105,12 @@ internal sealed partial class DroneRun(
             return refusal;
         }
 
-        if (!AnnouncedPlan.ReadForDroneIn(options.Location, Document).TryGet(out var plan, out var problems))
+        if (!Document.ReadPlan().TryGet(out var plan, out var problems))
         {
             return problems[0];
         }
 
+        plan = plan.ForDroneIn(options.Location);
         membership.Plan = plan;
         return LocationRules.Refuse(plan, options.Location)
             ?? options.Policy.Refuse(plan)
@@ -264,7 +265,7 @@ internal sealed partial class DroneRun(
     private async Task<bool> ArmForStartAsync(ITestWorker worker, CancellationToken ct)
     {
         var problem = await SetUpAsync(worker, late: null, ct);
-        if (problem is not null && !(problem.Code == ProblemCode.FailedStarts && Document.WeighsFailedStarts))
+        if (problem is { Code: not ProblemCode.FailedStarts })
         {
             await FailAsync(problem, ct);
             return false;
@@ -279,7 +280,6 @@ internal sealed partial class DroneRun(
         End = DroneRunEnd.TookPart;
         var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmState)
         {
-            HasOldSchedule = !Document.HasExactSchedule,
             Locations = membership.Plan!.Locations.IsEmpty ? null : Locations,
             Late = late,
         };
@@ -376,7 +376,7 @@ internal sealed partial class DroneRun(
         MemberRecord Finish(MemberRecord own) => own with
         {
             State = MemberState.Finished,
-            Reason = problem?.ToString() ?? membership.UnknownChanges,
+            Reason = problem?.ToString(),
             Failures = problem is null ? [] : [PartFailure.From(problem)],
         };
 

@@ -12,7 +12,7 @@ internal static class IterationRules
     public static Decision? EndStage(RunStatus run)
     {
         var document = run.Document;
-        if (document is not { HasExactSchedule: true, Phase: RunPhase.Running, Ended: null, EmptyFromMs: null })
+        if (document is not { Phase: RunPhase.Running, Ended: null, EmptyFromMs: null })
         {
             return null;
         }
@@ -31,7 +31,7 @@ internal static class IterationRules
                 && document.Active.All(entry => HasDone(entry, index, begun)))
             {
                 LoadChange change = new("", scenario.Name, LoadChange.NextStage, at, document.Leader);
-                return new(document with { StageEnds = [.. document.StageEnds ?? [], change] });
+                return new(document with { StageEnds = [.. document.StageEnds, change] });
             }
         }
 

@@ -37,13 +37,10 @@ internal sealed partial class Leader
             Leader = _options.Leader,
             Terms = prepared.Terms,
             Phase = RunPhase.Announcing,
-            Plan = PlanFile.Write(AnnouncedPlan.ForDrones(prepared.Plan)),
-            Thresholds = AnnouncedPlan.ListThresholds(prepared.Plan),
-            NamesCookies = true,
+            Plan = PlanFile.Write(prepared.Plan),
             Lock = prepared.Lock,
             LeaderSendsPackages = prepared.LeaderSendsPackages,
             Culture = prepared.Culture,
-            Changes = [],
             Warnings = prepared.Plan.Warnings.IsEmpty ? null : prepared.Plan.Warnings,
             IgnoredInput = prepared.Plan.IgnoredInput,
             HasGivenTarget = prepared.Plan.HasGivenTarget ? true : null,
@@ -121,7 +118,7 @@ internal sealed partial class Leader
 
             if (_view.Document is { } document && (Leads || (hasAnswered && !_view.HasLeader)))
             {
-                if (!AnnouncedPlan.Read(document).TryGet(out _plan, out var problems))
+                if (!document.ReadPlan().TryGet(out _plan, out var problems))
                 {
                     return new(ExitCode.BadInput, null, problems);
                 }
@@ -155,7 +152,7 @@ internal sealed partial class Leader
         if (_view.Document is { IsOver: true } over)
         {
             // Its leader may have died just before it listed the end.
-            if (_options.Adopts && AnnouncedPlan.Read(over).TryGet(out _plan, out _))
+            if (_options.Adopts && over.ReadPlan().TryGet(out _plan, out _))
             {
                 await ListAsync(ct);
             }

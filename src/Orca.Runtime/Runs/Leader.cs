@@ -286,7 +286,7 @@ internal sealed partial class Leader
         Register[] written = history.Select(retired => retired.Entry).SequenceEqual(_view.History.Select(retired => retired.Entry))
             ? [register]
             : [new(RunHistory.RegisterName, _version, SwarmJson.Write(history)), register];
-        var copy = CompressedRun.Create(register, document, members.Values.Select(member => member.Record));
+        var copy = CompressedRun.Create(register, document);
         Register[] registers = [.. written, copy, .. next.IsOver ? RunRemains.OfMembers(next, members.Values) : []];
         var reply = await PutAsync(registers, [("run", Math.Max(_view.Version, _view.ForeignVersion)), .. guards], _options.Names.DronesChannel, ct);
         if (reply?.Run != register.Version)

@@ -15,17 +15,13 @@ internal static class LoadChangeRules
     /// <summary>Obeys the oldest valid request that the run document doesn't have yet. Returns null if none exists.</summary>
     public static Decision? Decide(RunStatus run)
     {
-        if (run.Document.Changes is not { } changes)
-        {
-            return null;
-        }
-
+        var changes = run.Document.Changes;
         var ahead = run.LocalDrones is null ? RunTimings.ChangeAhead : RunTimings.ChangeAheadInProcess;
         var from = changes.Select(change => change.From).Append(TimeSpan.FromSeconds(Math.Ceiling((run.RunTime + ahead).TotalSeconds))).Max();
         var open = run.LoadRequests.Where(request => run.Time - request.Asked < RunTimings.ChangeExpiresAfter && !changes.Any(change => change.Id == request.Id));
         foreach (var request in open.OrderBy(request => request.Asked))
         {
-            if (Check(request, from, run.Document, run.Plan, member => run.Find(member)?.Record).TryGet(out var change, out _))
+            if (Check(request, from, run.Document, run.Plan).TryGet(out var change, out _))
             {
                 return new(run.Document with { Changes = changes.Add(change) });
             }
@@ -35,7 +31,7 @@ internal static class LoadChangeRules
     }
 
     /// <summary>Returns the change that a request makes from a run time on, or why it can't.</summary>
-    public static Outcome<LoadChange> Check(LoadRequest request, TimeSpan from, RunDocument document, RunPlan plan, Func<string, MemberRecord?> findMember)
+    public static Outcome<LoadChange> Check(LoadRequest request, TimeSpan from, RunDocument document, RunPlan plan)
     {
         if (!ManualLoad.Parse(request.Load).TryGet(out var load, out var problems))
         {
@@ -53,20 +49,17 @@ internal static class LoadChangeRules
         }
 
         var change = new LoadChange(request.Id, request.Scenario, load.Text, from, PlainText.OneLine(request.By));
-        return (CheckRun(document, findMember) ?? CheckScenarios(document.Shorten(plan), change, load)) is { } problem
+        return (CheckRun(document) ?? CheckScenarios(document.Shorten(plan), change, load)) is { } problem
             ? problem
             : change;
     }
 
-    private static Problem? CheckRun(RunDocument document, Func<string, MemberRecord?> findMember) => document switch
+    private static Problem? CheckRun(RunDocument document) => document switch
     {
         { Phase: > RunPhase.Running } => new($"The load of run '{document.Run}' has ended."),
-        { Changes: null } => new($"Run '{document.Run}' has or had a leader of Orca 2.0, which can't change the load.") { Advice = "Update Orca for the leader, and start a new run." },
         { Phase: < RunPhase.Running } => new($"The load of run '{document.Run}' hasn't started yet.") { Advice = "Try again when its drones are ready." },
         { Changes.Length: >= MaxChanges } => new($"The load was changed {Figures.Count(MaxChanges)} times, which is the limit for a run."),
-        _ => document.Active.FirstOrDefault(entry => findMember(entry.Member) is { FollowsChanges: false }) is { } old
-            ? new($"Drone {old.Drone} runs Orca 2.0, which can't change its load.") { Advice = "Update Orca on all drones, and start a new run." }
-            : null,
+        _ => null,
     };
 
     private static Problem? CheckScenarios(RunPlan plan, LoadChange change, ManualLoad load)

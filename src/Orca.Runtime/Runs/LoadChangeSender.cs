@@ -62,19 +62,17 @@ internal sealed class LoadChangeSender(ISwarmStore store, SwarmNames names, stri
     private static Outcome<LoadChange>? FindAnswer(LoadRequest request, Dictionary<string, Register> registers, DateTimeOffset now)
     {
         if (!SwarmJson.ReadRun(registers["run"]).TryGet(out var document, out var problems)
-            || !PlanFile.ReadAnnounced(document.Plan).TryGet(out var plan, out problems))
+            || !document.ReadPlan().TryGet(out var plan, out problems))
         {
             return problems;
         }
 
-        if (document.Changes?.FirstOrDefault(change => change.Id == request.Id) is { } obeyed)
+        if (document.Changes.FirstOrDefault(change => change.Id == request.Id) is { } obeyed)
         {
             return obeyed;
         }
 
-        var check = LoadChangeRules.Check(request, now - (document.StartTime ?? now), document, plan, FindMember);
+        var check = LoadChangeRules.Check(request, now - (document.StartTime ?? now), document, plan);
         return check.Problems.IsEmpty ? default(Outcome<LoadChange>?) : check;
-
-        MemberRecord? FindMember(string member) => registers.TryGetValue(member, out var register) ? SwarmJson.Read<MemberRecord>(register) : null;
     }
 }

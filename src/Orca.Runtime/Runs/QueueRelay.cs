@@ -16,9 +16,9 @@ internal sealed class QueueRelay(ISwarmStore store, string log)
     private int _written;
 
     /// <summary>Writes what a leader has to confirm, in one step. So the store has the checkpoint for each acknowledgment.</summary>
-    public async Task ConfirmAsync(RunLedger ledger, IEnumerable<MemberRecord> members, long leaderVersion, CancellationToken ct)
+    public async Task ConfirmAsync(RunLedger ledger, long leaderVersion, CancellationToken ct)
     {
-        var (receipt, acknowledgment, checkpoint) = ledger.ConfirmQueues(members.All(member => member.Level >= ProtocolLevel.Lean));
+        var (receipt, acknowledgment, checkpoint) = ledger.ConfirmQueues();
         if (receipt is null && acknowledgment is null)
         {
             return;

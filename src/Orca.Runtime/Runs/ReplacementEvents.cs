@@ -6,10 +6,6 @@ namespace Orca.Runs;
 /// <summary>The events about spare drones. Drones can return under the same name, so such a name gets a run time.</summary>
 internal static class ReplacementEvents
 {
-    /// <summary>The code of an event that is only stored, for a leader of Orca 2.4 that takes over.</summary>
-    /// <remarks>Without it, that leader would think that a retired member gave up, and call the run invalid.</remarks>
-    public const string HandedOver = "drone-handed-over";
-
     public static IEnumerable<RunEvent> GetAll(RunStatus run)
     {
         var document = run.Document;
@@ -45,11 +41,6 @@ internal static class ReplacementEvents
             var text = $"{entry.Drone} {action} from run time {document.FirstShareOf(entry).FromMs / 1000:0.0} s on.";
             var happened = RunEvents.Create(RunEventKind.DroneJoined, "drone-replaced", text, entry.Drone);
             yield return happened with { Replaces = before.Drone, Host = entry.Host };
-            if (before.HasHandedOver)
-            {
-                text = $"{before.Drone} has handed over its load.";
-                yield return RunEvents.Create(RunEventKind.DroneLost, HandedOver, text, before.Drone, RunEvent.AskedToStop);
-            }
         }
     }
 

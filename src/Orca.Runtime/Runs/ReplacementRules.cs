@@ -14,8 +14,7 @@ namespace Orca.Runs;
 /// others have taken its slots   they release the place's slots and confirm that; then the spare gets them
 /// no one has taken them         the spare gets them at once
 /// </code>
-/// No slot is given away before its last member has confirmed the release, has left, or has lost its lease. A leader before Orca 2.4
-/// keeps that promise without knowing spares: it drops them, and leaves released slots unused.
+/// No slot is given away before its last member has confirmed the release, has left, or has lost its lease.
 /// </remarks>
 internal static class ReplacementRules
 {
@@ -30,9 +29,7 @@ internal static class ReplacementRules
             return next;
         }
 
-        var obstacle = next.Active.FirstOrDefault(entry => run.Find(entry.Member) is not { Record.WorksWithSpares: true }) is { } old
-            ? $"{old.Drone} runs Orca 2.3 or older"
-            : next.SwarmState.GetValueOrDefault(ObstacleKey);
+        var obstacle = next.SwarmState.GetValueOrDefault(ObstacleKey);
         return next with { TakesSpares = obstacle is null, NoSpares = obstacle };
     }
 
@@ -264,7 +261,7 @@ internal static class ReplacementRules
 
     private static bool CanBecomeSpare(RunStatus run, ListedDrone drone)
     {
-        if (drone is not { WorksWithSpares: true, Mismatch: null, Life: { } life })
+        if (drone is not { Mismatch: null, Life: { } life })
         {
             return false;
         }

@@ -73,8 +73,6 @@ internal static class RunDecisions
             Phase = RunPhase.Starting,
             Roster = roster,
             SwarmSetUpBy = roster[0].Member,
-            WeighsFailedStarts = true,
-            HasExactSchedule = roster.All(entry => run.Members[entry.Member].Record.FollowsExactSchedule),
             ChecksConnections = run.LocalDrones is null && roster.Length > 1,
         };
         return new(next)
@@ -124,18 +122,12 @@ internal static class RunDecisions
         var document = run.Document;
         if (run.Find(document.SwarmSetUpBy!) is { State: MemberState.SwarmSetUp, Record: var record })
         {
+            var drones = document.Active.Count();
             var state = record.SwarmState ?? document.SwarmState;
-            if (document.Active.All(entry => run.Find(entry.Member) is { Record.FollowsShifts: true }))
+            state = ScenarioShifts.AddTo(state, run.Plan, run.Plan.Locations.IsEmpty ? drones : SlotDeal.CountSlots(drones));
+            if (FewUsers.Find(run.Plan, [.. document.Active.Select(entry => entry.Location)], state) is { Count: > 0 } few)
             {
-                var drones = document.Active.Count();
-                state = ScenarioShifts.AddTo(state, run.Plan, run.Plan.Locations.IsEmpty ? drones : SlotDeal.CountSlots(drones));
-            }
-
-            // A spare could run an earlier version.
-            if (document.Active.All(entry => run.Find(entry.Member) is { Record.Level: >= ProtocolLevel.FewUsers })
-                && FewUsers.Find(run.Plan, [.. document.Active.Select(entry => entry.Location)], state) is { Count: > 0 } few)
-            {
-                state = state.SetItems(few).SetItem(ReplacementRules.ObstacleKey, "a scenario has fewer users than drones");
+                state = state.SetItems(few);
             }
 
             return new(document with { SwarmIsSetUp = true, SwarmState = state });

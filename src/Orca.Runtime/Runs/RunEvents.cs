@@ -146,14 +146,13 @@ internal static class RunEvents
                 $"The lost slots go to {drones} from run time {from:0.0} s on (epoch {shares.Key}).");
         }
 
-        foreach (var end in document.StageEnds ?? [])
+        foreach (var end in document.StageEnds)
         {
             yield return Create(RunEventKind.Phase, "stage-ended",
                 $"The iterations of '{end.Scenario}' are done; its next stage begins at run time {end.From.TotalSeconds:0.0#} s.");
         }
 
-        // Orca 2.0 couldn't read a report with another kind of event.
-        foreach (var (index, change) in (document.Changes ?? []).Index())
+        foreach (var (index, change) in document.Changes.Index())
         {
             yield return Create(RunEventKind.Phase, "load-changed", $"{change} Change {index + 1}, by {change.By.TrimEnd('.')}.");
         }

@@ -108,7 +108,7 @@ internal sealed class RunFollower : IAsyncDisposable
         }
 
         _clock.Add(sent, reply.Time);
-        if (AnnouncedPlan.Read(document).TryGet(out _plan, out _))
+        if (document.ReadPlan().TryGet(out _plan, out _))
         {
             _storedEvents = await _results.ReadEarlierAsync(ct);
         }

@@ -5,7 +5,7 @@ namespace Orca.Runs;
 /// <summary>Keeps the run document small while drones come and go, because each drone reads all of it at each change.</summary>
 /// <remarks>
 /// Shares that no one needs any more are dropped. Replaced members <i>retire</i> to the register <c>history</c>, which only leaders and
-/// followers read. What remains is a valid document for Orca 2.4, in which a later member seems to have had its place from the start:
+/// followers read. What remains is a valid document, in which a later member seems to have had its place from the start:
 /// <code>
 /// the leader decides on   roster  a  b  a'  a"     shares  a:0   b:0  a':1  b:2  b:3  a":4
 /// the store has           roster  a" b             shares  a":0  b:0             b:3  a":4     history  a → a':1, a' → a":4
@@ -36,9 +36,7 @@ internal static class RunHistory
         List<RosterEntry> fronts = [];
         foreach (var place in whole.Roster.GroupBy(entry => entry.Index, (_, entries) => entries.ToList()))
         {
-            // A spare of Orca 2.4 derives its user IDs from the number of entries, and looks for its own to see whether it may return.
-            var spares = (whole.Spares ?? []).Where(spare => spare.Index == place[0].Index);
-            var count = place.Concat(spares).All(KnowsHistory) ? place.SkipLast(1).TakeWhile(CanRetire).Count() : 0;
+            var count = place.SkipLast(1).TakeWhile(CanRetire).Count();
             history.AddRange(place.Take(count).Select((entry, i) => new RetiredMember(entry, first[place[i + 1].Member])));
             fronts.Add(place[count]);
         }
@@ -48,10 +46,7 @@ internal static class RunHistory
         var document = whole with { Roster = [.. fronts, .. late], Shares = [.. Keep(whole, needed)] };
         return (PassFirstShares(whole.FirstEntries, document).AddRetired(history.Select(retired => retired.Entry.Index), 1), [.. history]);
 
-        bool KnowsHistory(RosterEntry entry) =>
-            wereRetired.Contains(entry.Member) || members.GetValueOrDefault(entry.Member) is { Record.Level: >= 1 };
-
-        // A leader of Orca 2.4 that takes over waits only for the members on the roster, and judges only their teardowns.
+        // If the store loses the history, a leader waits only for the members on the roster, and judges only their teardowns.
         bool CanRetire(RosterEntry entry) => !withShares.Contains(entry.Member) && (wereRetired.Contains(entry.Member)
             || members.GetValueOrDefault(entry.Member) is { HasEnded: true, Record.Failures: null or [] });
     }

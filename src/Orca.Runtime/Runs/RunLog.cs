@@ -13,7 +13,7 @@ namespace Orca.Runs;
 /// |------------ checkpoint ------------|-- intervals --|-- intervals --
 ///                                                      ^ the checkpoint that waits ends here
 /// </code>
-/// If Redis loses the log, a leader that takes over shows the time before as one long interval. So does one before 2.7 after a checkpoint.
+/// If Redis loses the log, a leader that takes over shows the time before as one long interval.
 /// </remarks>
 internal sealed class RunLog(LeaderOptions options, long bytesPerCheckpoint = 16 << 20) : IAsyncDisposable
 {

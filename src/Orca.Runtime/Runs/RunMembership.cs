@@ -24,7 +24,6 @@ internal sealed class RunMembership
     private Register[] _stopRequest = [];
     private ITestWorker? _worker;
     private ImmutableArray<LoadChange> _changes = [];
-    private ImmutableArray<LoadChange> _stageEnds = [];
     private bool _isLoading;
     private bool _leaves;
     private long _aliveAt;
@@ -55,11 +54,6 @@ internal sealed class RunMembership
             Host = options.Host,
             Location = options.Location,
             State = MemberState.Joined,
-            Level = ProtocolLevel.Current,
-            FollowsChanges = true,
-            FollowsShifts = true,
-            FollowsExactSchedule = true,
-            WorksWithSpares = true,
             NotIsolated = options.Workers.NotIsolated?.ToString(),
         };
         Name = MemberRecord.NameOf(options.Drone, options.Life);
@@ -93,11 +87,6 @@ internal sealed class RunMembership
 
     /// <summary>Whether there was no sign of a leader for longer than the plan's <c>leaderTimeout</c>.</summary>
     public bool LeaderIsGone => Plan is not null && _options.Clock.GetElapsedTime(Interlocked.Read(ref _leaderSeen)) > Plan.LeaderTimeout;
-
-    /// <summary>What the report must say if a leader of Orca 2.0 has taken over after a change of the load, or null.</summary>
-    public string? UnknownChanges => Document.Changes is null && !_changes.IsEmpty
-        ? "It ran a load that was changed by hand, but this leader runs Orca 2.0 and compares it with the plan's load."
-        : null;
 
     /// <summary>Whether this drone hands its slots over, because it was asked to stop.</summary>
     public bool Leaves => _leaves;
@@ -161,19 +150,15 @@ internal sealed class RunMembership
     }
 
     /// <summary>Leaves for another run. Returns false, and stays, if the leader has put this drone on its roster meanwhile.</summary>
-    /// <remarks>
-    /// Once the store has the move, it rejects a roster from a leader that hasn't seen it. A leader before Orca 2.2 has no such guard, so
-    /// the drone gives its roster a moment to arrive.
-    /// </remarks>
+    /// <remarks>Once the store has the move, it rejects a roster from a leader that hasn't seen it.</remarks>
     public async Task<bool> TryMoveAsync(string other, CancellationToken ct)
     {
         var reason = $"It takes part in run {other} first.";
         await ShowAsync(own => own with { State = MemberState.Declined, Reason = reason, MovesTo = other }, ct);
-        do
+        while (!await FollowAsync(version: null, ct))
         {
             await Task.Delay(RunTimings.Poll, _options.Clock, ct);
         }
-        while (!await FollowAsync(version: null, ct));
 
         if (Entry is null)
         {
@@ -466,12 +451,10 @@ internal sealed class RunMembership
 
     private void ObeyLocked()
     {
-        // A leader of Orca 2.0 drops the changes, and one before 2.4 the ends of stages. They still hold, so that no load returns.
-        var (changes, stageEnds) = (Document.Changes ?? _changes, Document.StageEnds ?? _stageEnds);
-        if (_isLoading && !(changes.SequenceEqual(_changes) && stageEnds.SequenceEqual(_stageEnds)))
+        if (_isLoading && !Document.AllChanges.SequenceEqual(_changes))
         {
-            (_changes, _stageEnds) = (changes, stageEnds);
-            _worker!.Follow([.. stageEnds, .. changes]);
+            _changes = Document.AllChanges;
+            _worker!.Follow(_changes);
         }
 
         if (!_isLoading || (_leaves && Document.Ended is null))

@@ -12,7 +12,7 @@ internal static class RunOutline
     {
         RunId = options.RunId,
         Swarm = options.Names.Swarm,
-        Plan = (document.HasExactSchedule ? plan : plan.WithOldSchedule()) with
+        Plan = plan with
         {
             Warnings = document.Warnings ?? plan.Warnings,
             IgnoredInput = document.IgnoredInput ?? plan.IgnoredInput,

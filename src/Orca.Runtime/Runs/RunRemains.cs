@@ -10,7 +10,7 @@ internal static class RunRemains
     private const long Ahead = 1L << 32;
 
     public static RunDocument OfDocument(RunDocument last, RunPlan plan) =>
-        last.WithoutSwarmState() with { Plan = PlanFile.WriteRedacted(AnnouncedPlan.ForDrones(plan)) };
+        last.WithoutSwarmState() with { Plan = PlanFile.WriteRedacted(plan) };
 
     /// <summary>Replaces the records of members that have set up the swarm, or may be about to say so.</summary>
     public static IEnumerable<Register> OfMembers(RunDocument last, IEnumerable<MemberView> members) =>

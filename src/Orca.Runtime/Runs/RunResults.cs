@@ -76,11 +76,8 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
             if (StoredResults.DecodeEvent(json).TryGet(out var happened, out _) && !known.Contains(happened.Text))
             {
                 _noted.Add(happened.Text);
-                if (happened.Code != ReplacementEvents.HandedOver)
-                {
-                    _eventsBeforeStart.Add(happened);
-                    _sinks.Event(happened);
-                }
+                _eventsBeforeStart.Add(happened);
+                _sinks.Event(happened);
             }
         }
 
@@ -133,12 +130,6 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         }
 
         happened = happened with { Time = options.Clock.GetUtcNow(), RunTime = RunTime };
-        if (happened.Code == ReplacementEvents.HandedOver)
-        {
-            _saved.Add(_events++, happened);
-            return;
-        }
-
         if (_ledger is null)
         {
             _eventsBeforeStart.Add(happened);
@@ -197,7 +188,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         // A follower has no version, and writes nothing.
         if (_version > 0)
         {
-            await _queues.ConfirmAsync(_ledger, live.Select(entry => all[entry.Member].Record), _version, ct);
+            await _queues.ConfirmAsync(_ledger, _version, ct);
         }
 
         return hasAnswered;

@@ -54,7 +54,7 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
             ? SwarmJson.ReadOwn<RunEntry>(runs.Values).OrderByDescending(run => run.Changed).ToArray()
             : problems;
 
-    /// <summary>Returns the line, including those of the listed runs whose leaders are older than Orca 2.7.</summary>
+    /// <summary>Returns the line, including the listed runs that their leaders haven't put into it yet.</summary>
     public async Task<Outcome<WaitingLine>> GetLineAsync(IEnumerable<RunEntry> listed, CancellationToken ct)
     {
         if (!(await store.PutAsync(names.Line, [], [], null, ct)).TryGet(out var reply, out var problems)
@@ -71,7 +71,7 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
         {
             if (await ReadIfLedAsync(entry.Run, since, ct) is var (register, seen)
                 && SwarmJson.ReadRun(register).TryGet(out var document, out _)
-                && PlanFile.ReadAnnounced(document.Plan).TryGet(out var plan, out _))
+                && document.ReadPlan().TryGet(out var plan, out _))
             {
                 runs.Insert(0, RunListing.Describe(document, plan, seen));
             }

@@ -1,7 +1,7 @@
 namespace Orca.Swarm;
 
 /// <summary>A compressed copy of the run document of a large swarm, in which all drones read that document at once.</summary>
-/// <remarks>The leader writes both in one step, with one version. Releases before Orca 2.7 write and read only the document.</remarks>
+/// <remarks>The leader writes both in one step, with one version.</remarks>
 internal static class CompressedRun
 {
     public const string RegisterName = "run.br";
@@ -9,11 +9,8 @@ internal static class CompressedRun
     private const int FewestDrones = 10;
 
     /// <summary>Returns the copy, or a register that removes it if too few members would read it.</summary>
-    public static Register Create(Register run, RunDocument document, IEnumerable<MemberRecord> members)
-    {
-        var isWanted = document.Roster.Length >= FewestDrones && members.Any(member => member.Level >= ProtocolLevel.Lean);
-        return new(RegisterName, run.Version, isWanted ? Compression.Compress(run.Value.Span) : default);
-    }
+    public static Register Create(Register run, RunDocument document) =>
+        new(RegisterName, run.Version, document.Roster.Length >= FewestDrones ? Compression.Compress(run.Value.Span) : default);
 
     /// <summary>Reads the register <c>run</c>, from its copy if that is up to date. Returns null if the store gives neither.</summary>
     /// <param name="store">The store.</param>
@@ -24,15 +21,10 @@ internal static class CompressedRun
     public static async Task<Register?> ReadAsync(ISwarmStore store, string hash, RunDocument? known, long? version, CancellationToken ct)
     {
         var mayHaveCopy = version is not null && known?.Roster.Length is 0 or >= FewestDrones;
-        if (mayHaveCopy && await ReadOneAsync(RegisterName) is { } copy)
+        if (mayHaveCopy && await ReadOneAsync(RegisterName) is { } copy && copy.Version >= version
+            && Compression.Decompress(copy.Value.Span) is { } json)
         {
-            if (copy.Version >= version && Compression.Decompress(copy.Value.Span) is { } json)
-            {
-                return new("run", copy.Version, json);
-            }
-
-            // An older leader has taken over. It wouldn't remove the plan's credentials from the copy at the end of the run.
-            await store.PutAsync(hash, [new(RegisterName, version!.Value, default)], [], null, ct);
+            return new("run", copy.Version, json);
         }
 
         return await ReadOneAsync("run");

@@ -16,7 +16,7 @@ internal sealed record MemberRecord
 
     public required string Host { get; init; }
 
-    /// <summary>The name of its location, or null. Drones before Orca 2.4 have none.</summary>
+    /// <summary>The name of its location, or null.</summary>
     public string? Location { get; init; }
 
     public required MemberState State { get; init; }
@@ -24,7 +24,7 @@ internal sealed record MemberRecord
     /// <summary>The run time at which it ends its load because it was asked to stop, or null. The others take over its slots from then on.</summary>
     public double? LeavesAtMs { get; init; }
 
-    /// <summary>The run time at which it ended its load because it had no leader, or null. A leader before Orca 2.4 skips it.</summary>
+    /// <summary>The run time at which it ended its load because it had no leader, or null.</summary>
     public double? GaveUpAtMs { get; init; }
 
     /// <summary>What it found when it connected to the target before the load, or null if it didn't try.</summary>
@@ -36,10 +36,10 @@ internal sealed record MemberRecord
     /// <summary>Why it declined or failed, or is armed although its users couldn't start.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The request behind <see cref="Reason"/>, or null. Drones before Orca 2.5 send none, and such leaders skip it.</summary>
+    /// <summary>The request behind <see cref="Reason"/>, or null.</summary>
     public SeenRequest? Request { get; init; }
 
-    /// <summary>What failed outside its iterations, once it has finished. Drones before Orca 2.3 give only a reason.</summary>
+    /// <summary>What failed outside its iterations, once it has finished.</summary>
     public ImmutableArray<PartFailure>? Failures { get; init; }
 
     /// <summary>The run for which it has declined this one for now, or null.</summary>
@@ -50,21 +50,6 @@ internal sealed record MemberRecord
 
     /// <summary>Whether any test has a setup, and so a teardown, for the swarm.</summary>
     public bool SwarmHasSetUp { get; init; }
-
-    /// <summary>Its <see cref="ProtocolLevel"/>.</summary>
-    public int Level { get; init; }
-
-    /// <summary>Whether it obeys changes of the load. Drones of Orca 2.0 don't.</summary>
-    public bool FollowsChanges { get; init; }
-
-    /// <summary>Whether it obeys <see cref="ScenarioShifts"/>. Drones before Orca 2.3 don't.</summary>
-    public bool FollowsShifts { get; init; }
-
-    /// <summary>Whether it can obey <see cref="RunDocument.HasExactSchedule"/>. Drones before Orca 2.4 can't.</summary>
-    public bool FollowsExactSchedule { get; init; }
-
-    /// <summary>Whether it can release slots to a spare, and wait for one. Drones before Orca 2.4 can't.</summary>
-    public bool WorksWithSpares { get; init; }
 
     /// <summary>True if it came during the load and offers to replace a member, false if it no longer does, and else null.</summary>
     public bool? IsSpare { get; init; }
@@ -78,13 +63,13 @@ internal sealed record MemberRecord
     /// <summary>The newest share that the test's process has taken, or null if it has only its first.</summary>
     public TakenShare? Taken { get; init; }
 
-    /// <summary>Why its host can't give the test a separate process, or null. A leader before Orca 2.2 skips it.</summary>
+    /// <summary>Why its host can't give the test a separate process, or null.</summary>
     public string? NotIsolated { get; init; }
 
-    /// <summary>True if its setup waits for .NET's optimizing compiler, or null. A leader before Orca 2.2 skips it.</summary>
+    /// <summary>True if its setup waits for .NET's optimizing compiler, or null.</summary>
     public bool? WaitsForCompiler { get; init; }
 
-    /// <summary>Warnings about the services of the tests, or null. A leader before Orca 2.6 skips them.</summary>
+    /// <summary>Warnings about the services of the tests, or null.</summary>
     public string[]? Warnings { get; init; }
 
     /// <summary>The run time at this heartbeat, once the start is known.</summary>
@@ -110,7 +95,7 @@ internal sealed record MemberRecord
 
     public const string Prefix = "member/";
 
-    /// <summary>Begins the name of a register that changes when a member moves to another run. Orca 2.0 and 2.1 skip it.</summary>
+    /// <summary>Begins the name of a register that changes when a member moves to another run.</summary>
     public const string MovePrefix = "moved/";
 }
 
@@ -144,9 +129,6 @@ internal sealed record Presence(string Drone, string Life, long Since, string Ho
     /// <summary>The version of the protocol, which <see cref="ListedDrone"/> reads.</summary>
     public int V => RunDocument.ProtocolVersion;
 
-    /// <inheritdoc cref="MemberRecord.WorksWithSpares"/>
-    public bool WorksWithSpares => true;
-
     /// <inheritdoc cref="MemberRecord.Location"/>
     public string? Location { get; init; }
 }
@@ -161,9 +143,6 @@ internal sealed record ListedDrone(string Drone, string Host, string Version, st
 {
     /// <inheritdoc cref="Presence.Life"/>
     public string? Life { get; init; }
-
-    /// <inheritdoc cref="MemberRecord.WorksWithSpares"/>
-    public bool WorksWithSpares { get; init; }
 
     /// <inheritdoc cref="MemberRecord.Location"/>
     public string? Location { get; init; }
@@ -206,7 +185,7 @@ internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase
     /// <summary>The locations in which the run wants a spare drone, with null for none; or null if it wants no drone.</summary>
     public string?[]? Vacancies { get; init; }
 
-    /// <summary>The plan's target as <c>host:port</c>, or null. Leaders before Orca 2.7 write neither this nor what follows.</summary>
+    /// <summary>The plan's target as <c>host:port</c>, or null.</summary>
     public string? Target { get; init; }
 
     /// <inheritdoc cref="RunTerms.StartedBy"/>
@@ -215,7 +194,7 @@ internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase
     /// <inheritdoc cref="RunTerms.Team"/>
     public string? Team { get; init; }
 
-    /// <summary>The ID of the test package. Leaders before Orca 2.8 don't write it.</summary>
+    /// <summary>The ID of the test package.</summary>
     public string? Package { get; init; }
 
     /// <inheritdoc cref="RunDocument.StoppedBy"/>
@@ -231,7 +210,7 @@ internal sealed record RunEntry(string Run, string Name, string Leader, RunPhase
     public bool IsOver => Phase is RunPhase.Completed or RunPhase.Aborted;
 }
 
-/// <summary>A warning or an error that a test has logged: a register <c>logged/…</c>, which leaders before Orca 2.7 skip.</summary>
+/// <summary>A warning or an error that a test has logged: a register <c>logged/…</c>.</summary>
 /// <param name="Drone">The drone's name.</param>
 /// <param name="IsError">Whether it's worse than a warning.</param>
 /// <param name="Text">The message, without secrets.</param>
@@ -252,9 +231,7 @@ internal sealed record StopRequest(string Reason, bool Interrupted = false)
     /// <summary>The user that a host has authenticated, or null.</summary>
     public string? By { get; init; }
 
-    /// <summary>
-    /// The error kind of the limit that a drone has met, or null. A leader before Orca 2.2 skips it, and aborts the run.
-    /// </summary>
+    /// <summary>The error kind of the limit that a drone has met, or null.</summary>
     public string? Limit { get; init; }
 
     /// <summary>The last request of a program's setup that failed, or null.</summary>
@@ -264,7 +241,7 @@ internal sealed record StopRequest(string Reason, bool Interrupted = false)
     public string Explain() => By is not null && Reason.StartsWith($"{By}: ", StringComparison.Ordinal) ? $" by {Reason}" : $": {Reason}";
 }
 
-/// <summary>Asks a run's leader to change the load: the register <c>load/{ID}</c>. A leader of Orca 2.0 takes each <c>request/</c> for a stop.</summary>
+/// <summary>Asks a run's leader to change the load: the register <c>load/{ID}</c>.</summary>
 /// <param name="Id">A random ID, which the change in the run document repeats.</param>
 /// <param name="Scenario">The scenario's name, or <c>swarm</c> for all.</param>
 /// <param name="Load">The load, as the user wrote it.</param>
@@ -276,6 +253,6 @@ internal sealed record LoadRequest(string Id, string Scenario, string Load, stri
 
     public string By { get; } = Credentials.Hide(By);
 
-    /// <summary>How many changes by hand may precede it, or null for any number. Leaders before Orca 2.8 ignore it.</summary>
+    /// <summary>How many changes by hand may precede it, or null for any number.</summary>
     public int? After { get; init; }
 }

@@ -38,7 +38,7 @@ internal sealed record RunDemand(
     /// <summary>Its load, once the start is known; null if the plan has no target.</summary>
     public TargetLoad? Load { get; init; }
 
-    /// <summary>When its plan ends the load, once the start is known. Leaders before Orca 2.8 don't write it.</summary>
+    /// <summary>When its plan ends the load, once the start is known.</summary>
     public DateTimeOffset? Ends { get; init; }
 
     public bool IsHiddenFrom(RunDemand other) => IsPrivate && (Team is null || Team != other.Team);

@@ -32,13 +32,6 @@ internal sealed record RunDocument
     /// <summary>The plan as a plan file, with its seed.</summary>
     public required string Plan { get; init; }
 
-    /// <summary>All thresholds, if some name a stage, or else null. <see cref="Plan"/> has only the others.</summary>
-    public ImmutableArray<AnnouncedThreshold>? Thresholds { get; init; }
-
-    /// <summary>Whether the plan keeps an explicit <c>perUser</c> for cookies. A leader before Orca 2.3 leaves it out, and means it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool NamesCookies { get; init; }
-
     public required PackageLock Lock { get; init; }
 
     /// <summary>Whether the packages come from the leader instead of a feed.</summary>
@@ -51,19 +44,11 @@ internal sealed record RunDocument
     /// <summary>The members, once the quorum has joined.</summary>
     public ImmutableArray<RosterEntry> Roster { get; init; } = [];
 
-    /// <summary>Whether the leader decides about members that are armed without a started user. Those before Orca 2.3 don't.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool WeighsFailedStarts { get; init; }
-
-    /// <summary>Whether each member opens a connection to the target after its setup. Leaders before Orca 2.4 don't ask for that.</summary>
+    /// <summary>Whether each member opens a connection to the target after its setup.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksConnections { get; init; }
 
-    /// <summary>Whether leader and members all run Orca 2.4 or later. If not, see <see cref="Scenario.HasOldSchedule"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasExactSchedule { get; init; }
-
-    /// <summary>Whether idle drones replace lost or stopped members. A leader before Orca 2.4 drops it, and so ends that.</summary>
+    /// <summary>Whether idle drones replace lost or stopped members.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool TakesSpares { get; init; }
 
@@ -97,11 +82,11 @@ internal sealed record RunDocument
     /// <summary>A sentence for each scenario that has too few users for the shares of the plan, or null.</summary>
     public ImmutableArray<string>? ShareWarnings { get; init; }
 
-    /// <summary>All changes of the load so far, in order. Null if Orca 2.0 has led the run, which doesn't write them.</summary>
-    public ImmutableArray<LoadChange>? Changes { get; init; }
+    /// <summary>All changes of the load so far, in order.</summary>
+    public ImmutableArray<LoadChange> Changes { get; init; } = [];
 
-    /// <summary>The ends of the iterations stages that were done early, or null. A leader before Orca 2.4 drops them.</summary>
-    public ImmutableArray<LoadChange>? StageEnds { get; init; }
+    /// <summary>The ends of the iterations stages that were done early.</summary>
+    public ImmutableArray<LoadChange> StageEnds { get; init; } = [];
 
     /// <summary>When the load starts, on the store's clock.</summary>
     public DateTimeOffset? StartTime { get; init; }
@@ -127,7 +112,7 @@ internal sealed record RunDocument
     /// <summary>The user whose request stopped the run, or null.</summary>
     public string? StoppedBy { get; init; }
 
-    /// <summary>The verdict once the run is over, for its entry in the list of runs. Leaders before Orca 2.7 don't write it.</summary>
+    /// <summary>The verdict once the run is over, for its entry in the list of runs.</summary>
     public string? Verdict { get; init; }
 
     /// <summary>The exit code that comes with <see cref="Verdict"/>.</summary>
@@ -144,16 +129,15 @@ internal sealed record RunDocument
 
     /// <summary>Everything in which the load differs from the plan.</summary>
     [JsonIgnore]
-    public ImmutableArray<LoadChange> AllChanges => [.. StageEnds ?? [], .. Changes ?? []];
+    public ImmutableArray<LoadChange> AllChanges => [.. StageEnds, .. Changes];
 
     /// <summary>Returns the plan without the rest of the stages that were done early.</summary>
-    public RunPlan Shorten(RunPlan plan) => plan.After(StageEnds ?? []);
+    public RunPlan Shorten(RunPlan plan) => plan.After(StageEnds);
+
+    public Outcome<RunPlan> ReadPlan() => PlanFile.ReadAnnounced(Plan);
 
     public RosterEntry? Find(string member) => Roster.FirstOrDefault(entry => entry.Member == member);
 }
-
-/// <summary>A threshold with the keys that it has in a plan file.</summary>
-internal sealed record AnnouncedThreshold(string Expect, TimeSpan After, bool Abort);
 
 /// <summary>The phases of a run, in order.</summary>
 internal enum RunPhase

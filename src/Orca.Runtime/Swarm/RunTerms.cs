@@ -5,7 +5,7 @@ using Orca.Plans;
 
 namespace Orca.Swarm;
 
-/// <summary>What the host that started a run has set for it. Each later leader keeps to it, unless it's older than Orca 2.7.</summary>
+/// <summary>What the host that started a run has set for it. Each later leader keeps to it.</summary>
 internal sealed record RunTerms
 {
     /// <summary>The register in the run's hash that changes whenever the caller renews its <see cref="Lease"/>.</summary>
@@ -14,7 +14,7 @@ internal sealed record RunTerms
     /// <summary>The user who started the run, or null.</summary>
     public string? StartedBy { get; init; }
 
-    /// <summary>The team that a rule has given the run, or null. Leaders before Orca 2.8 drop this and the next two.</summary>
+    /// <summary>The team that a rule has given the run, or null.</summary>
     public string? Team { get; init; }
 
     /// <summary>Whether its host shows it only to some users, so that only runs of its own team may name it.</summary>

@@ -73,6 +73,6 @@ internal sealed class WatcherList(ISwarmStore store, SwarmNames names, TimeProvi
 internal sealed record ListedWatcher(
     string Id, string Name, string Host, string Version, int Format, ImmutableArray<string> Processes, bool IsWatching)
 {
-    /// <summary>Gets whether its options allow leak tests. Those of 2.4 never do.</summary>
+    /// <summary>Gets whether its options allow leak tests.</summary>
     public bool AllowsLeakTests { get; init; }
 }

@@ -135,7 +135,7 @@ public sealed class PackageTransferTests : IAsyncLifetime
         Assert.Matches(@"Drone one has received .* of at most 3.* \(joinTimeout\).*--push FEED", result.Problems[0].ToString());
     }
 
-    // Drones before Orca 2.4 read a chunk at once, and take a short one for the last.
+    // A drone on a fast link reads a chunk at once, and takes a short one for the last.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

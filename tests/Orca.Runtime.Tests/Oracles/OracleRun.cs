@@ -262,7 +262,7 @@ internal sealed class OracleRun
         var engine = new LoadEngine(new()
         {
             RunId = "run-1",
-            Plan = Orca.Runs.AnnouncedPlan.ForDroneIn(Case.Links.ElementAtOrDefault(rank)?.Location, plan),
+            Plan = plan.ForDroneIn(Case.Links.ElementAtOrDefault(rank)?.Location),
             Tests = [.. plan.Scenarios.Select(scenario => CreateTest(scenario, rank))],
             Drone = new(rank, Case.Drones),
             Recorder = recorder,

@@ -182,7 +182,7 @@ internal sealed class QueueRun(SimulatedQueue queue)
 
     private void Confirm(RunLedger ledger)
     {
-        var (receipt, acknowledgment, checkpoint) = ledger.ConfirmQueues(mayAcknowledge: true);
+        var (receipt, acknowledgment, checkpoint) = ledger.ConfirmQueues();
         _checkpoint = checkpoint ?? _checkpoint;
         foreach (var bytes in new[] { receipt, acknowledgment }.OfType<byte[]>())
         {

@@ -15,14 +15,12 @@ public sealed class RateIterationsTests
         var rate = random.Next(1, random.Next(2) == 0 ? 100 : 1_000_000);
         var plan = PlanTexts.Plan(PlanWith($$"""{ "rate": "{{rate}}/{{unit}}", {{ramp}}"iterations": {{count}} }"""));
 
-        // Released drones get the stage with a time.
         var announced = PlanFile.Write(plan.WithTimedRates());
         var scenario = PlanTexts.Plan(announced).Scenarios[0];
 
         Assert.DoesNotContain("iterations", announced, StringComparison.Ordinal);
         Assert.Equal(plan.Scenarios[0].Load, PlanTexts.Plan(PlanFile.Write(plan)).Scenarios[0].Load);
-        Assert.All([scenario, scenario with { HasOldSchedule = true }], one =>
-            Assert.Equal(count, ScenarioSchedule.Create(one, seed).ArrivalsBefore(TimeSpan.MaxValue)));
+        Assert.Equal(count, ScenarioSchedule.Create(scenario, seed).ArrivalsBefore(TimeSpan.MaxValue));
     });
 
     [Theory]

@@ -192,9 +192,9 @@ public sealed class LocationThresholdTests
     {
         var plan = FakeRun.Plan() with { Thresholds = Thresholds.Parse("errors < 1", "errors < 2 in eu", "errors < 3 in asia") };
 
-        RunPlan[] plans = [AnnouncedPlan.ForDrones(plan), AnnouncedPlan.ForDroneIn(null, plan), AnnouncedPlan.ForDroneIn("asia", plan)];
+        RunPlan[] plans = [plan.ForDroneIn(null), plan.ForDroneIn("asia")];
 
-        Assert.Equal([[1], [1], [1, 3]], plans.Select(one => one.Thresholds.Select(threshold => (int)threshold.Value).ToArray()));
+        Assert.Equal([[1], [1, 3]], plans.Select(one => one.Thresholds.Select(threshold => (int)threshold.Value).ToArray()));
     }
 
     [Theory]

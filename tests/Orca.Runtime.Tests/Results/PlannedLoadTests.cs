@@ -6,15 +6,13 @@ namespace Orca.Tests.Results;
 
 public sealed class PlannedLoadTests
 {
-    [Theory]
-    [InlineData(false, 58)]
-    [InlineData(true, 59)]
-    public void Arrivals_RoundedRampEndsOnAnArrival_CountsThoseThatStart(bool isOld, int count)
+    [Fact]
+    public void Arrivals_RoundedRampEndsOnAnArrival_CountsThoseThatStart()
     {
-        var load = Plan(new(17.666667m, 21, TimeSpan.FromSeconds(3)), isOld);
+        var load = Plan(new(17.666667m, 21, TimeSpan.FromSeconds(3)));
         var end = load.Scenario.End;
 
-        Assert.Equal((count, count, 0L), (CountStarts(load), load.Arrivals(TimeSpan.Zero, end), load.Arrivals(end, end * 2)));
+        Assert.Equal((58, 58L, 0L), (CountStarts(load), load.Arrivals(TimeSpan.Zero, end), load.Arrivals(end, end * 2)));
     }
 
     [Fact]
@@ -28,10 +26,10 @@ public sealed class PlannedLoadTests
         Assert.Equal((144, 144L), (CountStarts(load, change), load.Arrivals(TimeSpan.Zero, load.Scenario.End)));
     }
 
-    private static PlannedLoad Plan(RateStage stage, bool isOld = false) => PlannedLoad.CreateAll(new()
+    private static PlannedLoad Plan(RateStage stage) => PlannedLoad.CreateAll(new()
     {
         Name = "ramp",
-        Scenarios = [new() { Name = "open", Test = "t", MaxUsers = 10, Load = [stage], HasOldSchedule = isOld }],
+        Scenarios = [new() { Name = "open", Test = "t", MaxUsers = 10, Load = [stage] }],
     })[0];
 
     private static int CountStarts(PlannedLoad load, params LoadChange[] changes)

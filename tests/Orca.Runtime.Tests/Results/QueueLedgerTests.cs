@@ -42,7 +42,7 @@ public sealed class QueueLedgerTests
         var ledger = Read(new() { Receipt = receipt, Offset = log.Length, Log = log });
 
         Assert.Equal(0, ledger.Tallies[0].ToStatistics().Lost);
-        Assert.NotNull(QueueReceipt.Decode(ledger.Confirm(mayAcknowledge: false).Receipt));
+        Assert.NotNull(QueueReceipt.Decode(ledger.Confirm().Receipt));
     });
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class QueueLedgerTests
 
         ledger.Add([new(1, partial, QueueTime.Of(TimeSpan.FromSeconds(40))) { IsWorking = true }]);
 
-        Assert.Equal(default, ledger.Confirm(mayAcknowledge: true));
+        Assert.Equal(default, ledger.Confirm());
         Assert.Equal((QueueGap.None, 0), (ledger.Accounts[0].Gap, ledger.Tallies[0].Lost));
     }
 

@@ -23,7 +23,6 @@ public sealed class AnnouncedPlanTests
         swarm.AddDrones(1);
         var (_, result, leader) = swarm.Lead(Plan);
         Assert.True(swarm.World.Run(() => swarm.IsAnnounced && swarm.Document.StartTime is not null, Limit));
-        var announced = swarm.Document.Plan;
         if (leaderDies)
         {
             leader.Kill();
@@ -32,7 +31,7 @@ public sealed class AnnouncedPlanTests
 
         RunReport?[] reports = [(await swarm.World.RunAsync(result, Limit)).Report, await swarm.World.RunAsync(swarm.FollowAsync(), Limit)];
 
-        Assert.All([announced, swarm.Document.Plan], plan => Assert.DoesNotContain("during", plan, StringComparison.Ordinal));
+        Assert.Equal(Texts[1], Assert.Single(Assert.Single(swarm.Workers.Assignments).Plan.Thresholds).Text);
         Assert.All(reports, report => Assert.Equal(Texts, report!.Thresholds.Select(threshold => threshold.Text)));
         Assert.All(reports, report => Assert.Equal((Verdict.Failed, 1_000), (report!.Verdict, report.Thresholds[0].Value)));
     }

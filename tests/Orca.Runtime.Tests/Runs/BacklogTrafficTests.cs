@@ -34,19 +34,6 @@ public sealed class BacklogTrafficTests
         Assert.InRange(CountPartialSnapshots(), 4 * 17, 4 * 20);
     }
 
-    [Fact]
-    public async Task Leader_OneDroneOfOrca26_WritesOnlyReceipts()
-    {
-        _swarm.Rewrite = register => register.Name.StartsWith("member/drone-2", StringComparison.Ordinal)
-            && SwarmJson.Read<MemberRecord>(register) is { } record
-                ? register with { Value = SwarmJson.Write(record with { Level = 2 }) }
-                : register;
-
-        AssertExact((await _swarm.LeadToItsEndAsync(Plan)).Report!);
-
-        Assert.Equal(0, CountPartialSnapshots());
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -15,7 +15,6 @@ namespace Orca.Tests.Runs;
 public sealed class IterationRulesTests
 {
     private const double Step = 0.1;
-    private const string Key = "followsExactSchedule";
 
     private readonly List<(long Number, double At)> _started = [];
     private readonly List<DrivenEngine> _drones = [];
@@ -74,27 +73,6 @@ public sealed class IterationRulesTests
         Assert.Equal([new(0, 0, "64:2", 7), new(0, 0, "64:3", 5)], parts);
     }
 
-    [Theory]
-    [InlineData(Key, false)]
-    [InlineData("unknown", true)]
-    public async Task Leader_OneDroneIsOlder_AllKeepItsScheduleAndTheRunWarns(string sentAs, bool isOld)
-    {
-        var swarm = new DrivenSwarm
-        {
-            Rewrite = sent => sent.Name.StartsWith(MemberRecord.Prefix + "drone-2", StringComparison.Ordinal)
-                ? sent with { Value = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(sent.Value.Span).Replace(Key, sentAs)) }
-                : sent,
-        };
-        swarm.AddDrones(2);
-        var rate = Load.Rate(5).For(seconds: 1);
-        var scenario = FakeRun.Scenario("open", rate) with { Load = [rate, Load.Pause(seconds: 2), rate] };
-
-        var result = await swarm.LeadToItsEndAsync(DrivenSwarm.Plan(2) with { Scenarios = [scenario] });
-
-        Assert.Equal([isOld, isOld], swarm.Workers.Places.Select(place => place.Place.HasOldSchedule));
-        Assert.Equal((ExitCode.Passed, isOld), (result.ExitCode, result.Report!.Sentence.Code == "old-schedule"));
-    }
-
     private static string NameOf(int rank) => MemberRecord.NameOf($"d{rank}", "1");
 
     private async Task StartAsync(int drones, double warmUp, params LoadStage[] load)
@@ -122,7 +100,6 @@ public sealed class IterationRulesTests
             Phase = RunPhase.Running,
             Plan = "",
             Lock = new PackageLock { Root = new("P", "1.0.0"), Packages = [], Hash = "" },
-            HasExactSchedule = true,
             Roster = [.. _drones.Select((_, rank) => new RosterEntry($"d{rank}", "1", "host", rank, RosterState.Active))],
             Shares = [.. _drones.Select((drone, rank) => new ShareEntry(NameOf(rank), 0, 0, drone.Share.Slots))],
         };

@@ -131,32 +131,6 @@ public sealed class LoadChangeTests
         Assert.Empty(report.LoadChanges);
     }
 
-    [Theory]
-    [InlineData("member/drone-2", "followsChanges", "Drone drone-2 runs Orca 2.0")]
-    [InlineData("run", "changes", "a leader of Orca 2.0")]
-    public async Task ChangeLoad_BesideOrca2_IsRefused(string register, string field, string problem)
-    {
-        WriteAsOrca2(register, field);
-        var result = _swarm.Lead(Plan).Result;
-
-        Assert.Contains(problem, Workshop.OnlyProblem(await ChangeAtAsync(1, "open", "pause")).What);
-        Assert.Equal(3_000, (await ReportAsync(result)).Totals.Started);
-    }
-
-    [Fact]
-    public async Task TakeOver_ByOrca2_KeepsThePauseAndSaysSo()
-    {
-        var leader = _swarm.Lead(Plan).Process;
-        Workshop.Good(await ChangeAtAsync(4.5, "open", "pause"));
-        leader.Kill();
-        WriteAsOrca2("run", "changes");
-
-        var report = await ReportAsync(_swarm.StandBy("old").Result);
-
-        Assert.Equal(1_000, report.Totals.Started);
-        Assert.Equal(3, report.Events.Count(happened => happened.Text.Contains("changed by hand, but this leader runs Orca 2.0", StringComparison.Ordinal)));
-    }
-
     private static JsonNode Timeline(RunReport report)
     {
         using var stream = new MemoryStream();
@@ -169,11 +143,6 @@ public sealed class LoadChangeTests
 
         return JsonNode.Parse(stream.ToArray())!;
     }
-
-    private void WriteAsOrca2(string name, string unknownField) => _swarm.Rewrite = register =>
-        register.Name.StartsWith(name, StringComparison.Ordinal) && register.Value.Span is [(byte)'{', ..] && JsonNode.Parse(register.Value.Span) is JsonObject json && json.Remove(unknownField)
-            ? register with { Value = Encoding.UTF8.GetBytes(json.ToJsonString()) }
-            : register;
 
     private void RunTo(double seconds) =>
         Assert.True(_swarm.World.Run(() => _swarm.IsAnnounced && _swarm.World.Time.GetUtcNow() >= _swarm.Document.StartTime?.AddSeconds(seconds), Limit));

@@ -177,23 +177,6 @@ public sealed class ReplacementTests
         Assert.Contains("No other drone joins this run, because the test has a Unique feed.", report.Notes);
     }
 
-    [Fact]
-    public async Task Spare_RunHasReleasedDrones_StaysIdleAndTheReportSaysWhy()
-    {
-        DropFields("worksWithSpares");
-
-        var report = await AssertSpareStaysIdleAsync(Begin(2));
-
-        Assert.Contains("No other drone joins this run, because drone-1 runs Orca 2.3 or older.", report.Notes);
-    }
-
-    [Fact]
-    public async Task Spare_RunOfAReleasedLeader_StaysIdle()
-    {
-        DropFields("takesSpares");
-        await AssertSpareStaysIdleAsync(Begin(2));
-    }
-
     [Theory]
     [InlineData(0.1)]
     [InlineData(1.0)]
@@ -202,7 +185,7 @@ public sealed class ReplacementTests
     [InlineData(4.0)]
     [InlineData(8.0)]
     [Trait("Duration", "Slow")]
-    public async Task ReleasedLeader_TakesOverDuringAReplacement_NoArrivalTwiceAndTheTotalsAreRight(double after)
+    public async Task NextLeader_TakesOverDuringAReplacement_NoArrivalTwiceAndTheTotalsAreRight(double after)
     {
         _swarm.AddDrones(3);
         var (_, _, leader) = _swarm.Lead(DrivenSwarm.Plan(3, seconds: 60));
@@ -213,8 +196,7 @@ public sealed class ReplacementTests
         _swarm.AddDrone("spare");
         Pass(after);
         leader.Kill();
-        DropFields("takesSpares", "spares", "departure", "hasHandedOver", "isForSpare", "emptyFromMs");
-        var (result, _) = _swarm.StandBy("released");
+        var (result, _) = _swarm.StandBy("next");
         Pass(seconds: 10);
         _swarm.Drones["drone-2"].Stop();
 
@@ -271,24 +253,5 @@ public sealed class ReplacementTests
         var report = await EndAsync(result);
         Assert.DoesNotContain(_swarm.Workers.Assignments, assignment => assignment.Drone == "spare");
         return report;
-    }
-
-    // A released version writes its registers without the fields that it doesn't know.
-    private void DropFields(params string[] names)
-    {
-        _swarm.Rewrite = register =>
-        {
-            // A snapshot has the name of its member, but isn't JSON.
-            var isRecord = register.Name == "run" || register.Name.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal);
-            if (!isRecord || register.Value.Span is not [(byte)'{', (byte)'"', ..])
-            {
-                return register;
-            }
-
-            var json = JsonNode.Parse(register.Value.Span)!.AsObject();
-            var entries = ((string[])["roster", "shares"]).SelectMany(list => json[list]?.AsArray() ?? []).OfType<JsonObject>();
-            entries.Append(json).ToList().ForEach(entry => Array.ForEach(names, name => entry.Remove(name)));
-            return register with { Value = Encoding.UTF8.GetBytes(json.ToJsonString()) };
-        };
     }
 }

@@ -56,7 +56,6 @@ public sealed class RunDecisionsTests
         Assert.Matches(pattern, decision!.Problem!.ToString());
     }
 
-    // Drones before Orca 2.4 keep a name that is taken.
     [Fact]
     public void Starting_TwoMembersShareAName_Warns()
     {
@@ -138,7 +137,7 @@ public sealed class RunDecisionsTests
 
         var next = Decide(run with { Document = run.Document with { SwarmIsSetUp = true } })!.Next;
 
-        Assert.Equal((true, phase, active), (next.WeighsFailedStarts, $"{next.Phase}", next.Active.Count()));
+        Assert.Equal((phase, active), ($"{next.Phase}", next.Active.Count()));
 
         static MemberView Armed(string drone, string? reason) =>
             Member(drone) with { Record = Record(drone, MemberState.Armed) with { Reason = reason } };
@@ -180,7 +179,7 @@ public sealed class RunDecisionsTests
     {
         var lost = TimeSpan.FromSeconds(5);
 
-        var next = Decide(Running(Member("a") with { Silence = lost }, Member("b") with { Silence = lost }))!.Next;
+        var next = Decide(Running(Member("a") with { Silence = lost }, Member("b") with { Silence = lost }) with { Drones = [] })!.Next;
 
         Assert.Equal((RunPhase.Draining, "Every drone is lost: Orca lost contact with drones a, b."), (next.Phase, next.Ended!.Reason));
     }

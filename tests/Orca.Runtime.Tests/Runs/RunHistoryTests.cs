@@ -43,7 +43,6 @@ public sealed class RunHistoryTests
         Assert.Equal(Enumerable.Range(11, 200).Select(NameOf),
             report.Drones.Where(drone => drone.JoinedAt is not null).Select(one => one.Id).Order());
         Assert.Equal(Enumerable.Range(1, 200).Select(NameOf), report.Drones.Select(drone => drone.Replaces).OfType<string>().Order());
-        Assert.DoesNotContain(report.Events, happened => happened.Code == ReplacementEvents.HandedOver);
         Assert.Equal(200, report.Events.Count(happened => happened.Code == "drone-replaced"));
     }
 
@@ -70,18 +69,14 @@ public sealed class RunHistoryTests
     [Fact]
     public async Task LeaderWithoutTheHistory_TakesOver_KeepsTotalsExactAndUserIdsFresh()
     {
-        // To a leader of Orca 2.4, this is an event like any other.
-        Rename(register => register.StartsWith("event/", StringComparison.Ordinal), ReplacementEvents.HandedOver);
         var (_, leader) = Begin(drones: 2, rounds: 4);
         Replace(rounds: 2, each: 2);
         Assert.InRange(Stored.Roster.Length, 2, 4);
         leader.Kill();
 
-        // It also skips this register.
         Register removal = new(RunHistory.RegisterName, long.MaxValue, default);
         DrivenSwarm.Now(_swarm.Store.PutAsync(_swarm.Names.Run("run-1"), [removal], [], null, default));
-        _swarm.Rewrite = register => register;
-        var (result, _) = _swarm.StandBy("released");
+        var (result, _) = _swarm.StandBy("next");
         Pass(seconds: 5);
         Replace(rounds: 2, each: 2);
 
@@ -105,22 +100,6 @@ public sealed class RunHistoryTests
 
         Assert.Equal((Verdict.Invalid, InvalidCause.DroneLost), (report.Verdict, report.Reasons[0].Cause));
         Assert.StartsWith($"Redis lost the measurements of the predecessors of drone {NameOf(3)}, so", report.Sentence.Text);
-    }
-
-    [Fact]
-    public async Task ReleasedSpare_IsChosen_FindsAllItsPredecessorsOnTheRoster()
-    {
-        var (result, _) = Begin(drones: 1, rounds: 4);
-        Replace(rounds: 3, each: 1);
-        Assert.InRange(Stored.Roster.Length, 1, 2);
-        Rename(register => register.Contains(NameOf(5), StringComparison.Ordinal), "level");
-        string[] seen = [];
-        _swarm.Workers.WhileSettingUp = (_, _) => Task.FromResult(seen = [.. Stored.Roster.Select(entry => entry.Drone)]);
-
-        Replace(rounds: 1, each: 1);
-
-        Assert.Equal(Enumerable.Range(1, 4).Select(NameOf), seen);
-        AssertExact(await EndAsync(result));
     }
 
     private static string NameOf(int drone) => $"drone-{drone:000}";
@@ -160,12 +139,6 @@ public sealed class RunHistoryTests
             Pass(RoundSeconds - 1 - (0.5 * each));
         }
     }
-
-    // Snapshots have the names of members, but aren't JSON.
-    private void Rename(Func<string, bool> isMeant, string word) => _swarm.Rewrite = register =>
-        isMeant(register.Name) && register.Value.Span is [(byte)'{', ..] json
-            ? register with { Value = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(json).Replace($"\"{word}\"", "\"other\"")) }
-            : register;
 
     private void Pass(double seconds) => _swarm.World.Run(() => false, TimeSpan.FromSeconds(seconds));
 

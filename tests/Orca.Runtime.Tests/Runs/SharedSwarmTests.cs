@@ -74,10 +74,9 @@ public sealed class SharedSwarmTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Run_QuorumExceedsTheSwarm_LetsOthersPassAndStartsWithAnotherDrone(bool hasReleasedLeader)
+    public async Task Run_QuorumExceedsTheSwarm_LetsOthersPassAndStartsWithAnotherDrone(bool isLineLost)
     {
-        // Before Orca 2.7, a leader writes nothing into the line.
-        _swarm.Rewrite = one => hasReleasedLeader && SwarmJson.Read<RunDemand>(one) is { Run: "large" } ? one with { Version = 0 } : one;
+        _swarm.Rewrite = one => isLineLost && SwarmJson.Read<RunDemand>(one) is { Run: "large" } ? one with { Version = 0 } : one;
         _swarm.AddDrones(2);
         var large = Start("large", Plan(3));
 

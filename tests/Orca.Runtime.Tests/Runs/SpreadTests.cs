@@ -67,10 +67,9 @@ public sealed class SpreadTests
     }
 
     [Theory]
-    [InlineData("drone-2", "followsShifts", "followsShifts", 1)]
-    [InlineData("drone-2", "followsShifts", "unknown", 0)]
+    [InlineData("drone-1", "open", "open", 1)]
     [InlineData("drone-1", "open", ScenarioShifts.UniqueRowsKey, 0)]
-    public void Leader_OldDroneOrUniqueRows_ShiftsNothing(string drone, string key, string sentAs, int shift)
+    public void Leader_SecondScenario_IsShiftedUnlessRowsAreUnique(string drone, string key, string sentAs, int shift)
     {
         var swarm = new DrivenSwarm
         {
@@ -87,18 +86,11 @@ public sealed class SpreadTests
     }
 
     [Theory]
-    [InlineData(1, ProtocolLevel.Current, 1)]
-    [InlineData(1, ProtocolLevel.Lean, null)]
-    [InlineData(2, ProtocolLevel.Current, null)]
-    public void Leader_DroneWithoutAUser_KeepsTheArrivalsOnTheOthersIfAllCanAgree(int users, int level, int? slots)
+    [InlineData(1, 1)]
+    [InlineData(2, null)]
+    public void Leader_DroneWithoutAUser_KeepsTheArrivalsOnTheOthers(int users, int? slots)
     {
-        var (own, other) = ($"\"level\":{ProtocolLevel.Current}", $"\"level\":{level}");
-        var swarm = new DrivenSwarm
-        {
-            Rewrite = sent => sent.Name.StartsWith($"{MemberRecord.Prefix}drone-2", StringComparison.Ordinal)
-                ? sent with { Value = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(sent.Value.Span).Replace(own, other)) }
-                : sent,
-        };
+        var swarm = new DrivenSwarm();
         swarm.AddDrones(2);
         var plan = DrivenSwarm.Plan(2) with { Scenarios = [FakeRun.Open("a", 1, 1) with { MaxUsers = users }] };
 

@@ -12,19 +12,13 @@ public sealed class WaitingRunsTests
     [Fact]
     [Trait("Duration", "Slow")]
     public void Runs_AnnouncedTogetherByDelayedLeaders_AllGetTheirQuorum() =>
-        AssertNoFaults(Seeds.Count(few: 25, many: 2_000), Mutation.None, delaysRoster: true);
-
-    // Leaders before Orca 2.2 don't guard their roster against moves.
-    [Fact]
-    [Trait("Duration", "Slow")]
-    public void Runs_LeadersWithoutTheGuard_AllGetTheirQuorum() =>
-        AssertNoFaults(Seeds.Count(few: 10, many: 1_000), Mutation.MovesNotCompared, delaysRoster: false);
+        Seeds.Each(1, Seeds.Count(few: 25, many: 2_000), seed => Assert.Empty(Simulate(new(seed), Mutation.None)));
 
     [Fact]
     [Trait("Duration", "Slow")]
     public void Runs_RosterIsDelayedWithoutTheGuard_OneHasADroneThatLeft() =>
         Assert.Contains(
-            FindFaults(1_000, Mutation.MovesNotCompared, delaysRoster: true),
+            FindFaults(1_000, Mutation.MovesNotCompared),
             fault => fault.Contains("takes part in run", StringComparison.Ordinal));
 
     [Fact]
@@ -83,13 +77,10 @@ public sealed class WaitingRunsTests
         Assert.DoesNotContain(report.Events, happened => happened.Kind == RunEventKind.DroneDeclined);
     }
 
-    private static void AssertNoFaults(int seeds, Mutation mutation, bool delaysRoster) =>
-        Seeds.Each(1, seeds, seed => Assert.Empty(Simulate(new(seed), mutation, delaysRoster)));
+    private static IEnumerable<string> FindFaults(int seeds, Mutation mutation) =>
+        Enumerable.Range(1, seeds).SelectMany(seed => Simulate(new(seed), mutation).Select(fault => $"seed {seed}: {fault}"));
 
-    private static IEnumerable<string> FindFaults(int seeds, Mutation mutation, bool delaysRoster) =>
-        Enumerable.Range(1, seeds).SelectMany(seed => Simulate(new(seed), mutation, delaysRoster).Select(fault => $"seed {seed}: {fault}"));
-
-    private static IEnumerable<string> Simulate(Random dice, Mutation mutation, bool delaysRoster)
+    private static IEnumerable<string> Simulate(Random dice, Mutation mutation)
     {
         var loss = dice.Next(2) * 0.02;
         var weather = new Weather(dice, slowMs: dice.Next(1, 50), loss, loss, messageLoss: dice.NextDouble());
@@ -131,7 +122,7 @@ public sealed class WaitingRunsTests
                 return;
             }
 
-            if (delaysRoster && dice.Next(2) == 0)
+            if (dice.Next(2) == 0)
             {
                 leader.BeforeDecision = _ =>
                 {

@@ -64,7 +64,7 @@ internal sealed class SimulatedOperator(DrivenSwarm swarm, RunPlan plan, Random 
     private void NoteChanges()
     {
         var document = swarm.Document;
-        var (changes, leasesEnd) = (document.Changes ?? [], swarm.World.Time.GetUtcNow() - document.StartTime + RunTimings.LoadLease);
+        var (changes, leasesEnd) = (document.Changes, swarm.World.Time.GetUtcNow() - document.StartTime + RunTimings.LoadLease);
         foreach (var change in changes.Except(_stored).Where(change => change.From < leasesEnd))
         {
             trace.Note($"LATE: {change}");

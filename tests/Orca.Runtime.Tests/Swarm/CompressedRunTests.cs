@@ -26,15 +26,13 @@ public sealed class CompressedRunTests
     }
 
     [Fact]
-    public async Task Drones_TheLeaderStopsWritingTheCopy_RemoveIt()
+    public Task Drones_TheCopyIsOutOfDate_ReadTheDocument()
     {
         var written = 0;
         _swarm.Rewrite = one =>
             one is { Name: CompressedRun.RegisterName, Value.IsEmpty: false } && ++written > 2 ? one with { Version = 0 } : one;
 
-        await PassAsync();
-
-        Assert.Empty(Copies);
+        return PassAsync();
     }
 
     [Fact]

@@ -257,36 +257,6 @@ public sealed class HttpFileTests : IDisposable
         Assert.Equal(notes, list.Notes.Count(note => note.Contains("'dev'")));
     }
 
-    // Drones of 2.1 read an array, and skip the members that they don't know.
-    [Theory]
-    [InlineData(RequestRunTests.Shop, '[')]
-    [InlineData("@id = {{$guid}}\nGET /{{id}}", '[')]
-    [InlineData("@id = {{$guid}}\nGET /{{id}}/{{id}}", '{')]
-    [InlineData("# @no-redirect\nGET /", '{')]
-    [InlineData("# @no-cookie-jar\nGET /", '{')]
-    [InlineData("# @timeout 1\nGET /", '{')]
-    [InlineData("GET /\n> {% client.assert(true) %}", '{')]
-    [InlineData("GET /{{$timestamp 1 M}}", '{')]
-    [InlineData("GET /{{$timestamp 1 ms}}", '{')]
-    [InlineData("GET /{{$random.email}}", '{')]
-    [InlineData("GET /{{%$isoTimestamp}}", '{')]
-    public void WriteParameters_Requests_AreAnArrayOnlyIfOlderDronesSendTheSame(string text, char first)
-    {
-        var parameters = RequestParameters.Write([.. Workshop.Good(Read(text)).Requests]);
-
-        Assert.Equal(first, (char)Base64Url.DecodeFromChars(parameters.First().Value.AsSpan(0, 4))[0]);
-    }
-
-    [Theory]
-    [InlineData("'a'", 2)]
-    [InlineData("'a'.trim()", 3)]
-    public void WriteParameters_Handler_HasTheEarliestFormatThatCanRunIt(string value, int format)
-    {
-        var parameters = RequestParameters.Write([.. Workshop.Good(Read($"GET /\n> {{% client.assert({value}) %}}")).Requests]);
-
-        Assert.Equal(format, JsonElement.Parse(Base64Url.DecodeFromChars(parameters.First().Value)).GetProperty("Format").GetInt32());
-    }
-
     [Theory]
     [InlineData("", "GET /\n###\n", "", 500)]
     [InlineData("POST /\n\n", "{{%a}}", "", 10_000)]

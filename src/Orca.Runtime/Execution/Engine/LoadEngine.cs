@@ -173,8 +173,7 @@ internal sealed class LoadEngine : IAsyncDisposable
 
     private bool AwaitsMessages => _queueWait is { IsOver: false };
 
-    private bool HasMovableIterations =>
-        _options.Plan.Scenarios.Any(scenario => !scenario.HasOldSchedule && scenario.Load.Any(stage => stage is IterationsStage));
+    private bool HasMovableIterations => _options.Plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is IterationsStage));
 
     /// <summary>Allows work to start until a timestamp of the engine's clock. An earlier timestamp than before changes nothing.</summary>
     public void ExtendLease(long until)

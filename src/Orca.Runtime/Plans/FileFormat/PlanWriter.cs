@@ -22,11 +22,9 @@ internal static class PlanWriter
         Set(json, "target", plan.Target?.OriginalString);
         json["quorum"] = Quorum(plan.Quorum);
 
-        // Versions before 2.4 reject this key. So their drones and standby leaders take no part in a run that has it.
         var shares = plan.Locations.Select(location => KeyValuePair.Create(location.Name, (JsonNode?)PlanValue.WriteShare(location.Share)));
         Set(json, "locations", plan.Locations.IsEmpty ? null : new JsonObject(shares));
 
-        // Likewise before 2.6.
         foreach (var queue in plan.Queues)
         {
             (json["queues"] ??= new JsonObject())[queue.Name] = new JsonObject { ["wait"] = DurationText.Format(queue.Wait) };

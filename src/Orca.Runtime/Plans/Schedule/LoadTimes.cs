@@ -33,7 +33,7 @@ internal sealed class LoadTimes
         var from = scenario.StartAfter;
         foreach (var stage in scenario.Load)
         {
-            if (stage.HasLoad || scenario.HasOldSchedule)
+            if (stage.HasLoad)
             {
                 periods.Add((from, from + stage.Duration));
             }

@@ -111,7 +111,7 @@ internal sealed class RateCursor
     private void SetDue()
     {
         var ticks = _perTick > 0 ? _ticks + (_rest > 0 ? 1 : 0) : _segment!.TicksTo(_offset);
-        _due = _segment!.Start + Math.Min(ticks, _timeline.LastTickOf(_segment));
+        _due = _segment!.Start + Math.Min(ticks, RateTimeline.LastTickOf(_segment));
     }
 
     private void EnterNext()
@@ -140,7 +140,7 @@ internal sealed class RateCursor
 
     private bool HasUniform(RateSegment segment)
     {
-        _uniformEnd = _timeline.UniformUpTo(segment);
+        _uniformEnd = RateTimeline.UniformUpTo(segment);
         return _uniform < _uniformEnd;
     }
 }

@@ -12,22 +12,19 @@ namespace Orca.Plans.Schedule;
 internal sealed class RateTimeline
 {
     private readonly PoissonIndex? _poisson;
-    private readonly bool _isOld;
-    private readonly long _uniformTotal;
 
     public RateTimeline(Scenario scenario, long seed)
     {
         var segments = ImmutableArray.CreateBuilder<RateSegment>();
         var start = scenario.StartAfter.Ticks;
         var (uniform, poisson, rounding) = (Int128.Zero, Int128.Zero, 0L);
-        _isOld = scenario.HasOldSchedule;
         foreach (var stage in scenario.Load)
         {
             if (stage is RateStage { Duration.Ticks: > 0 } rate && (rate.From > 0 || rate.To > 0))
             {
                 var isPoisson = rate.Arrivals == ArrivalPattern.Poisson;
                 var segment = new RateSegment(rate, start, isPoisson ? poisson : uniform);
-                if (!isPoisson && !_isOld)
+                if (!isPoisson)
                 {
                     // 40/min are 0.666667/s. They must still make two arrivals in 3 s, in one stage or in several.
                     rounding += segment.Rounding;
@@ -44,7 +41,6 @@ internal sealed class RateTimeline
 
         Segments = segments.ToImmutable();
         Stream = new PoissonStream(scenario.Name, seed);
-        _uniformTotal = RoundUp(uniform);
         _poisson = poisson > 0 ? new PoissonIndex(Stream, poisson) : null;
     }
 
@@ -52,11 +48,11 @@ internal sealed class RateTimeline
 
     public PoissonStream Stream { get; }
 
-    /// <summary>Counts the uniform arrivals up to the end of a segment. The old schedule includes one that is due exactly then.</summary>
-    public long UniformUpTo(RateSegment segment) => Math.Min(RoundUp(segment.After + (_isOld ? 1 : 0)), _uniformTotal);
+    /// <summary>Counts the uniform arrivals up to the end of a segment. One that is due exactly then belongs to the next.</summary>
+    public static long UniformUpTo(RateSegment segment) => RoundUp(segment.After);
 
     /// <summary>Gets the last tick of a segment at which an arrival can be due. Rounding must not move one into the next stage.</summary>
-    public long LastTickOf(RateSegment segment) => _isOld ? segment.Duration : segment.Duration - 1;
+    public static long LastTickOf(RateSegment segment) => segment.Duration - 1;
 
     public long ArrivalsBefore(long at)
     {

@@ -80,7 +80,6 @@ internal static class FindingRules
         .. UnfinishedRules.GraceShouldSuffice(run),
         .. BacklogRules.RunShouldShowABacklog(run),
         .. DisposalRules.ScopesShouldCloseQuickly(run),
-        .. ScheduleRules.StagesShouldRunAsPlanned(run),
         .. FailureRules.RequestsShouldSucceed(run),
         .. OtherClientRules.RequestsShouldSucceed(run),
         .. OtherClientRules.NoteMissingRows(run),

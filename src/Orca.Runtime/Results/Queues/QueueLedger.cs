@@ -91,8 +91,7 @@ internal sealed class QueueLedger(RunPlan plan)
     }
 
     /// <summary>Confirms the events so far: with a receipt while that is small, and else mostly with an acknowledgment.</summary>
-    /// <param name="mayAcknowledge">Whether all drones know acknowledgments.</param>
-    public QueueConfirmation Confirm(bool mayAcknowledge)
+    public QueueConfirmation Confirm()
     {
         if (_awaitsWholeLogs)
         {
@@ -101,7 +100,7 @@ internal sealed class QueueLedger(RunPlan plan)
 
         var head = new QueueReceipt { IsDrained = IsDrained(), Taken = _taken };
         var listed = Accounts.Sum(account => (long)account.Listed);
-        if (!mayAcknowledge || listed <= FewMessages)
+        if (listed <= FewMessages)
         {
             return new() { Receipt = WriteReceipt(head) };
         }

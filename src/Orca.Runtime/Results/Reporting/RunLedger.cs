@@ -194,9 +194,9 @@ internal sealed class RunLedger
     }
 
     /// <summary>Confirms the drones' events of queues, once after each interval.</summary>
-    public QueueConfirmation ConfirmQueues(bool mayAcknowledge)
+    public QueueConfirmation ConfirmQueues()
     {
-        var confirmation = _owesReceipt ? _series.Queues.Confirm(mayAcknowledge) : default;
+        var confirmation = _owesReceipt ? _series.Queues.Confirm() : default;
         _owesReceipt = false;
         return confirmation;
     }

@@ -125,9 +125,6 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 /// <param name="SwarmState">The states that the setup for the swarm returned, by scenario.</param>
 internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, ImmutableSortedDictionary<string, string> SwarmState)
 {
-    /// <inheritdoc cref="Scenario.HasOldSchedule"/>
-    public bool HasOldSchedule { get; init; }
-
     /// <summary>How the drone replaces another, or null if it takes part from the start.</summary>
     public LateStart? Late { get; init; }
 

@@ -112,7 +112,6 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Index = place.Drone.Index,
             Count = place.Drone.Count,
             Provisional = ShareBody.Create(place.Provisional),
-            HasOldSchedule = place.HasOldSchedule,
             Late = place.Late,
             Locations = place.Locations,
             SwarmState = new(place.SwarmState.ToDictionary(), StringComparer.Ordinal),

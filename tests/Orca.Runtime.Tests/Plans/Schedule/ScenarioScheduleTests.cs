@@ -46,16 +46,14 @@ public sealed class ScenarioScheduleTests
         Assert.Equal([0, 2, 13.5, 14.5], Walk(schedule).Select(arrival => arrival.Due.TotalSeconds));
     }
 
-    [Theory]
-    [InlineData(false, 93)]
-    [InlineData(true, 3)]
-    public void Arrivals_WholeNumberBeforePause_LeavesThePauseEmptyExceptInTheOldSchedule(bool isOld, double due)
+    [Fact]
+    public void Arrivals_WholeNumberBeforePause_LeavesThePauseEmpty()
     {
         var scenario = RandomLoad.ScenarioWith(Rate("5", 3), new PauseStage(Seconds(90)), Rate("5", 3));
 
-        var arrivals = Walk(ScenarioSchedule.Create(scenario with { HasOldSchedule = isOld }, 1));
+        var arrivals = Walk(ScenarioSchedule.Create(scenario, 1));
 
-        Assert.Equal((30, due), (arrivals.Count, arrivals[15].Due.TotalSeconds));
+        Assert.Equal((30, 93), (arrivals.Count, arrivals[15].Due.TotalSeconds));
     }
 
     [Theory]

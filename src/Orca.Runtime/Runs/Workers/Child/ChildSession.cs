@@ -176,7 +176,6 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
         body.Provisional!.ToShare(),
         body.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal))
     {
-        HasOldSchedule = body.HasOldSchedule,
         Late = body.Late,
         Locations = body.Locations,
     };

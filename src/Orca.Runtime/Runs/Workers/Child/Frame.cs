@@ -90,8 +90,6 @@ internal sealed record PlaceBody
 
     public ShareBody? Provisional { get; init; }
 
-    public bool HasOldSchedule { get; init; }
-
     public LateStart? Late { get; init; }
 
     public string?[]? Locations { get; init; }
