@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Orca.Plans;
 using Orca.Swarm;
 
 namespace Orca.Runs;
@@ -7,8 +6,8 @@ namespace Orca.Runs;
 /// <summary>Finds what failed outside the iterations of a run: on its drones, for the swarm, and in the program that leads it.</summary>
 internal static class PartFailures
 {
-    public static IEnumerable<PartFailure> GetAll(RunPlan plan, RunDocument last, IReadOnlyDictionary<string, MemberView> members) =>
-        last.Roster.SelectMany(entry => OfDrone(plan, entry, members[entry.Member]).Select(found => found with { Drone = entry.Drone }))
+    public static IEnumerable<PartFailure> GetAll(RunDocument last, IReadOnlyDictionary<string, MemberView> members) =>
+        last.Roster.SelectMany(entry => OfDrone(entry, members[entry.Member]).Select(found => found with { Drone = entry.Drone }))
             .Append(OfSwarm(last, members)).Append(last.TearDownFailure).OfType<PartFailure>();
 
     public static PartFailure? OfSwarm(RunDocument last, IReadOnlyDictionary<string, MemberView> members)
@@ -25,7 +24,7 @@ internal static class PartFailures
         return text is null ? null : new(code, text) { Drone = by.Drone };
     }
 
-    private static ImmutableArray<PartFailure> OfDrone(RunPlan plan, RosterEntry entry, MemberView member)
+    private static ImmutableArray<PartFailure> OfDrone(RosterEntry entry, MemberView member)
     {
         if (entry.State == RosterState.Dropped)
         {
@@ -33,22 +32,6 @@ internal static class PartFailures
             return entry.Check?.Failure is null ? [new(ProblemCode.FailedSetUp, $"{entry.Drone} is left out: {entry.Reason}")] : [];
         }
 
-        return member.Record.Failures ?? ReadReleased(plan, member.FinishedWith);
-    }
-
-    // Drones before Orca 2.3 say it only in words. Without a grace, even a teardown that does nothing is late there.
-    private static ImmutableArray<PartFailure> ReadReleased(RunPlan plan, string? reason)
-    {
-        if (reason is null || (plan.Grace < plan.CleanUpTime && reason.Contains(" had not ended ", StringComparison.Ordinal)))
-        {
-            return [];
-        }
-
-        return reason.Split(' ')[0] switch
-        {
-            nameof(ILoadTest.StopUserAsync) => [new(ProblemCode.FailedStop, reason)],
-            nameof(ILoadTest.TearDownAsync) => [new(ProblemCode.FailedTearDown, reason)],
-            _ => [],
-        };
+        return member.Record.Failures ?? [];
     }
 }

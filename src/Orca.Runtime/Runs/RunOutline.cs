@@ -70,7 +70,7 @@ internal static class RunOutline
                    select (entry.Drone, TimeSpan.FromMilliseconds(Math.Clamp(at.Value, 0, uint.MaxValue))),
             ],
             LeftUnnoticed = [.. last.Active.Where(entry => members[entry.Member].Leaves).Select(entry => entry.Drone)],
-            Failures = [.. PartFailures.GetAll(plan, last, members)],
+            Failures = [.. PartFailures.GetAll(last, members)],
             Outages = options.LocalDrones is null ? [.. view.GetOutages(elapsed)] : [],
         };
     }

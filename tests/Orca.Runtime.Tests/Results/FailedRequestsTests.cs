@@ -103,12 +103,16 @@ public sealed class FailedRequestsTests
     }
 
     [Theory]
-    [InlineData("HTTP 500", Verdict.Passed)]
-    [InlineData("NullReferenceException", Verdict.Failed)]
-    public void Finish_LimitOnRequestsHolds_OnlyExcusesIterationsThatRequestsFailed(string error, Verdict verdict)
+    [InlineData("HTTP 500", true, Verdict.Passed)]
+    [InlineData("NullReferenceException", false, Verdict.Failed)]
+    public void Finish_LimitOnRequestsHolds_OnlyExcusesIterationsThatRequestsFailed(string error, bool isCovered, Verdict verdict)
     {
         Send(95, "GET /", 200);
         Send(5, "GET /", 500);
+        for (var i = 0; i < 5; i++)
+        {
+            Api.Rare.Failed(isCovered ? null : error, default, isInterrupted: false);
+        }
 
         Assert.Equal(verdict, Finish("api http.errors < 10%", failed: 5, error).Verdict);
     }
@@ -119,7 +123,7 @@ public sealed class FailedRequestsTests
         Send(200, "GET /orders/9", 404);
         Send(100, "POST /orders", 400);
 
-        var facts = LegacyDrone.ReadThrown("Response status code does not indicate success: 400 (Bad Request).");
+        var facts = new ErrorFacts { Message = "Response status code does not indicate success: 400 (Bad Request).", Cause = "400" };
         var sentence = Finish(failed: 100, error: "HttpRequestException", message: facts).Sentence;
 
         Assert.Equal("POST /orders returned 400: all 100 iterations failed.", sentence.Text);

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Orca.Measurement;
 using Orca.Measurement.Histograms;
 using Orca.Plans;
@@ -40,6 +41,13 @@ internal sealed class FakeDrone
 
     public ScenarioMeasurement this[int scenario] => _measured[scenario];
 
+    /// <summary>Creates errors of one kind, as the recorder does.</summary>
+    public static ErrorCount Error(long count, string message, string? request = null, string? cause = null)
+    {
+        var facts = new ErrorFacts { Message = message, Request = request, Cause = cause };
+        return new(count, facts.Text) { Facts = facts };
+    }
+
     public ScenarioMeasurement WarmUpOf(int scenario) => _warmUp[scenario];
 
     /// <summary>Adds finished iterations with the same duration.</summary>
@@ -60,7 +68,7 @@ internal sealed class FakeDrone
 
         if (error is not null && count > 0)
         {
-            set.Errors[error] = new((set.Errors.GetValueOrDefault(error)?.Count ?? 0) + count, $"a message of {error}");
+            set.Errors[error] = Error((set.Errors.GetValueOrDefault(error)?.Count ?? 0) + count, $"a message of {error}");
         }
 
         return this;
@@ -82,7 +90,7 @@ internal sealed class FakeDrone
 
         if (failed > 0)
         {
-            step.Errors["Refused"] = new(failed, "no\nluck");
+            step.Errors["Refused"] = Error(failed, "no\nluck");
         }
 
         return this;
@@ -123,7 +131,8 @@ internal sealed class FakeDrone
 
         if (status is 0 or >= 400)
         {
-            http.Errors[result] = new((http.Errors.GetValueOrDefault(result)?.Count ?? 0) + count, $"{request}\n{detail}");
+            var cause = detail.Contains("refused", StringComparison.OrdinalIgnoreCase) ? nameof(SocketError.ConnectionRefused) : null;
+            http.Errors[result] = Error((http.Errors.GetValueOrDefault(result)?.Count ?? 0) + count, detail, request, cause);
         }
 
         return this;

@@ -184,20 +184,10 @@ public sealed class FindingTests
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("shop", 1, 1) with { Load = [new IterationsStage(1, 1, Four)] }));
         var http = new HttpMeasurement(run.Started.Plan.Precision) { Requests = 1, Broken = 1 };
-        http.Errors[HttpMeasurement.TooManyRedirects] = new(1, "GET http://localhost/login\nToo many.");
+        http.Errors[HttpMeasurement.TooManyRedirects] = FakeDrone.Error(1, "Too many.", "GET http://localhost/login");
         run.Drones[0].Iterate(1, error: HttpMeasurement.TooManyRedirects)[0].Steps["in"] = new(run.Started.Plan.Precision) { Http = http };
 
         Assert.Equal("Check the login and its cookies.", run.Finish(1).Sentence.Advice);
-    }
-
-    [Theory]
-    [InlineData(RunEventKind.ThresholdFailed, "Threshold 'shop/'a b' p99 < 1s' is failing so far. It was 2 s.", "shop/'a b' p99 < 1s")]
-    [InlineData(RunEventKind.DroneDeclined, "d1 declined: no: never.", "no: never.")]
-    public void Event_OfAReleasedLeader_GetsItsSubject(RunEventKind kind, string text, string subject)
-    {
-        var happened = LegacyLeader.Complete(new(kind, default, text))!;
-
-        Assert.Equal(subject, happened.Threshold ?? happened.Reason);
     }
 
     private static UsersStage Users(int users) => new(users, users, Four);

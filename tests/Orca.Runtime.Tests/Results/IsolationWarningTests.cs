@@ -10,9 +10,9 @@ public sealed class IsolationWarningTests
     {
         RunEvent[] events =
         [
-            .. "edcba".Select(drone => Warn($"{drone}", IsolationWarning.Describe($"{drone}", "It's self-contained."))),
-            Warn("f", IsolationWarning.Describe("f", "It's a single file.")),
-            Warn("g", "g can't join."),
+            .. "edcba".Select(drone => Warn($"{drone}", "It's self-contained.")),
+            Warn("f", "It's a single file."),
+            new(RunEventKind.Warning, DateTimeOffset.UnixEpoch, "g can't join.") { Drone = "g" },
         ];
 
         const string Risk = "where it can read the drone's environment and secrets, or crash it.";
@@ -21,7 +21,11 @@ public sealed class IsolationWarningTests
             IsolationWarning.GetNotes(events));
     }
 
-    // As a leader before 2.3 stored it.
-    private static RunEvent Warn(string drone, string text) =>
-        LegacyLeader.Complete(new(RunEventKind.Warning, DateTimeOffset.UnixEpoch, text) { Drone = drone })!;
+    private static RunEvent Warn(string drone, string reason) =>
+        new(RunEventKind.Warning, DateTimeOffset.UnixEpoch, IsolationWarning.Describe(drone, reason))
+        {
+            Code = IsolationWarning.Code,
+            Drone = drone,
+            Reason = reason,
+        };
 }

@@ -43,24 +43,6 @@ public sealed class RequestVerdictTests
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    public void Handshakes_OfAReleasedDroneBesideAQuickFailure_KeepTheirTimes(int broken)
-    {
-        var measured = new ScenarioMeasurement(3) { Endpoints = { ["GET /chat"] = new(3) } };
-        var http = measured.Endpoints["GET /chat"].Http;
-        (http.Requests, http.Broken) = (198, broken);
-        http.Total.Record(7_000_000);
-        http.FirstByte.RecordIfKnown(broken == 0 ? 7_000_000 : -1);
-        Enumerable.Repeat(400_000_000L, 197).ToList().ForEach(http.FirstByte.Record);
-
-        var report = Judge(measured, "shop/'GET /chat' p95 < 100ms");
-
-        var times = report.Scenarios[0].Measured.Endpoints.Single().Times!;
-        Assert.Equal((false, 400, 400, 198), (report.Thresholds[0].Passed, report.Thresholds[0].Value ?? 0, times.P95, times.Count));
-    }
-
-    [Theory]
     [InlineData(0, 0, true)]
     [InlineData(1, 0, false)]
     [InlineData(0, 1, false)]

@@ -191,7 +191,7 @@ public class RunSentenceTests
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 100, 1)));
         run.Drones[0].Iterate(100, error: "KeyNotFoundException");
-        run.Drones[0][0].Errors["KeyNotFoundException"].Sample = "No key 'cart'.\nat load.cs:12";
+        run.Drones[0][0].Errors["KeyNotFoundException"].Facts = new() { Message = "No key 'cart'.", Place = "load.cs:12" };
 
         Assert.Equal("All 100 iterations of 'pay' failed at load.cs:12 with KeyNotFoundException: No key 'cart'.", run.Finish(1).Sentence.Text);
     }

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json.Nodes;
-using Orca.Swarm;
 using Orca.Tests.Simulation;
 
 namespace Orca.Tests.Runs;
@@ -11,20 +8,16 @@ public sealed class PartFailuresTests
 
     // The first drone also tears the swarm down, which replaces its reason.
     [Theory]
-    [InlineData("drone-1", "TearDownAsync of scenario 'open' failed with IOException: gone.", 5, "teardown-failed")]
-    [InlineData("drone-2", "TearDownAsync of scenario 'open' had not ended when its time was over.", 5, "teardown-failed")]
-    [InlineData("drone-2", "TearDownAsync of scenario 'open' had not ended when its time was over.", 0, "passed")]
-    [InlineData("drone-2", "StopUserAsync of scenario 'open' failed with IOException: gone.", 5, "stop-failed")]
-    public async Task Run_ReleasedDroneGivesOnlyAReason_IsJudgedAlike(string drone, string reason, int grace, string expected)
+    [InlineData("drone-1", false, "teardown-failed")]
+    [InlineData("drone-2", false, "teardown-failed")]
+    [InlineData("drone-2", true, "stop-failed")]
+    public async Task Run_DroneFailsAfterTheLoad_SaysInWhichPart(string drone, bool inStop, string expected)
     {
-        _swarm.Rewrite = register => register.Name.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal)
-            && register.Value.Span is [(byte)'{', ..] && JsonNode.Parse(register.Value.Span) is JsonObject json && json.Remove("failures")
-                ? register with { Value = Encoding.UTF8.GetBytes(json.ToJsonString()) }
-                : register;
+        var code = inStop ? ProblemCode.FailedStop : ProblemCode.FailedTearDown;
         _swarm.AddDrones(2);
-        _swarm.Workers.FailsToTearDown = name => name == drone ? new(reason) : null;
+        _swarm.Workers.FailsToTearDown = name => name == drone ? new("It is gone.") { Code = code } : null;
 
-        var result = await _swarm.LeadToItsEndAsync(DrivenSwarm.Plan(2) with { Grace = TimeSpan.FromSeconds(grace) });
+        var result = await _swarm.LeadToItsEndAsync(DrivenSwarm.Plan(2));
 
         Assert.Equal(expected, result.Report!.Sentence.Code);
     }

@@ -119,9 +119,7 @@ internal sealed record FailureCause(string What, Advice Advice)
             return new("with a lost connection", CheckForCrash) { Count = thrown.Count };
         }
 
-        var facts = thrown is not null && errors[thrown.Kind].Facts is { IsEmpty: false } recorded
-            ? recorded
-            : LegacyDrone.ReadThrown(thrown?.Sample ?? "");
+        var facts = thrown is null ? default : errors[thrown.Kind].Facts;
         var isRequest = thrown is null || HttpMeasurement.IsOfRequest(thrown.Kind);
 
         var inSteps = from step in steps
@@ -193,7 +191,7 @@ internal sealed record FailureCause(string What, Advice Advice)
         var names = (from endpoint in work.Endpoints.OrderBy(endpoint => endpoint.Key, StringComparer.Ordinal)
                      let error = endpoint.Value.Http.Errors.GetValueOrDefault(failed.Kind)
                      where endpoint.Key != NameTable.OtherName && error is { Count: > 0 }
-                     where FactsOf(error).Request?.Contains(example[..^1], StringComparison.Ordinal) == true
+                     where error.Facts.Request?.Contains(example[..^1], StringComparison.Ordinal) == true
                      orderby error.Count descending
                      select endpoint.Key).ToList();
         return names.Count switch
@@ -203,9 +201,6 @@ internal sealed record FailureCause(string What, Advice Advice)
             _ => $"{names[0]} and {names.Count - 1} other endpoints",
         };
     }
-
-    private static ErrorFacts FactsOf(ErrorCount request) =>
-        request.Facts.IsEmpty ? LegacyDrone.ReadRequest(request.Sample ?? "") : request.Facts;
 
     private static string FromTest(string kind, ErrorFacts facts)
     {
@@ -218,7 +213,7 @@ internal sealed record FailureCause(string What, Advice Advice)
 
     private static FailureCause FromRequest(HttpMeasurement http, ErrorStatistics error, bool isDown, ScenarioMeasurement? work)
     {
-        var facts = FactsOf(http.Errors[error.Kind]);
+        var facts = http.Errors[error.Kind].Facts;
         var (line, detail) = (facts.Request ?? "", facts.Message ?? "");
         var (method, address) = line.Contains(' ', StringComparison.Ordinal) ? Split(line, ' ') : ("", line);
         var hasSeveralHosts = address.EndsWith("//…", StringComparison.Ordinal);

@@ -22,7 +22,7 @@ internal static class StoredResults
 
     /// <summary>Decodes an event, or returns a problem if the data isn't valid.</summary>
     public static Outcome<RunEvent> DecodeEvent(ReadOnlyMemory<byte> bytes) =>
-        Decode("an event", bytes, () => LegacyLeader.Complete(JsonSerializer.Deserialize(bytes.Span, StoredJsonContext.Default.RunEvent)));
+        Decode("an event", bytes, () => JsonSerializer.Deserialize(bytes.Span, StoredJsonContext.Default.RunEvent));
 
     public static byte[] Encode(SeriesSample sample) =>
         JsonSerializer.SerializeToUtf8Bytes(sample, StoredJsonContext.Default.SeriesSample);

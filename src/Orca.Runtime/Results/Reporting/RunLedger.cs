@@ -355,7 +355,7 @@ internal sealed class RunLedger
         {
             if (_started.Plan.Thresholds.ElementAtOrDefault(index) is { } threshold && threshold.Text == result.Text)
             {
-                var whole = result with { Step = threshold.Step, Predicate = predicate ?? LegacyLeader.PredicateOf(result) };
+                var whole = result with { Step = threshold.Step, Predicate = predicate };
                 AddFailure(threshold, whole, stored.Interval.To);
             }
         }
