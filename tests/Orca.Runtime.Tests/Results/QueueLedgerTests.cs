@@ -34,7 +34,7 @@ public sealed class QueueLedgerTests
         var receipt = new QueueReceipt
         {
             Taken = { [1] = log.Length },
-            Accounts = [Read(new() { Log = log }).Accounts[0].Encode(isRelative: random.Next(2) == 0)],
+            Accounts = [Read(new() { Log = log }).Accounts[0].Encode()],
         }.Encode();
         random.NextBytes(receipt.AsSpan(random.Next(receipt.Length - 2), random.Next(3)));
         random.NextBytes(log.AsSpan(random.Next(log.Length - 2), random.Next(3)));
@@ -58,13 +58,12 @@ public sealed class QueueLedgerTests
     }
 
     [Fact]
-    public void Write_PartialSnapshot_HasNoFieldThatOrca26Reads()
+    public void Read_PartialSnapshot_IsStillPartial()
     {
         using var to = new WireWriter();
         new QueueSnapshot { IsPartial = true, Offset = 9, IsQuiet = true, Log = [1] }.Write(to);
 
-        var fields = new WireReader(to.Written);
-        Assert.True(fields.Next() && fields.Field > 7 && fields.AtEnd);
+        Assert.True(QueueSnapshot.Read(new(to.Written)) is { IsPartial: true, Offset: 9, IsQuiet: true, Log: [1] });
     }
 
     [Theory]

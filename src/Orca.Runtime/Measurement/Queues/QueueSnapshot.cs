@@ -6,10 +6,7 @@ namespace Orca.Measurement.Queues;
 /// <remarks>So the newest snapshots are all that a new leader needs, and yet they don't grow with the length of the run.</remarks>
 internal sealed record QueueSnapshot
 {
-    private const int PartialField = 9;
-
     /// <summary>Gets whether it leaves out the receipt, and the events that the leader has acknowledged.</summary>
-    /// <remarks>It's then wrapped in a field that Orca 2.6 skips. Such a leader sees no events until the drone sends them all.</remarks>
     public bool IsPartial { get; init; }
 
     public byte[] Receipt { get; init; } = [];
@@ -35,31 +32,7 @@ internal sealed record QueueSnapshot
 
     public static QueueSnapshot? Read(WireReader fields)
     {
-        var first = fields;
-        if (!first.Next() || first.Field != PartialField)
-        {
-            return ReadFields(fields, new());
-        }
-
-        var wrapped = new WireReader(first.Bytes());
-        return first.Failed ? null : ReadFields(wrapped, new() { IsPartial = true });
-    }
-
-    public void Write(WireWriter to)
-    {
-        if (!IsPartial)
-        {
-            WriteFields(to);
-            return;
-        }
-
-        var start = to.Begin(PartialField);
-        WriteFields(to);
-        to.End(start);
-    }
-
-    private static QueueSnapshot? ReadFields(WireReader fields, QueueSnapshot read)
-    {
+        var read = new QueueSnapshot();
         while (fields.Next())
         {
             read = fields.Field switch
@@ -72,6 +45,7 @@ internal sealed record QueueSnapshot
                 6 => read with { ClockError = fields.Count(QueueTime.Never) },
                 7 => read with { Receivers = ReadReceivers(new(fields.Bytes())) },
                 8 => read with { Peaks = QueueReceipt.ReadPeaks(new(fields.Bytes())) },
+                9 => read with { IsPartial = fields.Count(1) == 1 },
                 _ => read,
             };
         }
@@ -79,7 +53,7 @@ internal sealed record QueueSnapshot
         return fields.Failed ? null : read;
     }
 
-    private void WriteFields(WireWriter to)
+    public void Write(WireWriter to)
     {
         to.Bytes(1, Receipt);
         to.Number(2, Offset);
@@ -91,6 +65,7 @@ internal sealed record QueueSnapshot
         Receivers.ForEach(span => to.Varints(span.Group, span.IsStop ? 1 : 0, span.From, span.To));
         to.End(start);
         QueueReceipt.WritePeaks(8, Peaks, to);
+        to.Number(9, IsPartial ? 1 : 0);
     }
 
     private static List<ReceiverSpan> ReadReceivers(WireReader from)

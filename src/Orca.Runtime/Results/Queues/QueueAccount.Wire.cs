@@ -9,14 +9,13 @@ internal sealed partial class QueueAccount
 {
     private const int FiguresField = 1;
     private const int DelayField = 2;
-    private const int RelativeFiguresField = 3;
 
     /// <summary>Decodes an account. Invalid bytes give an empty one with a gap.</summary>
     public static QueueAccount Decode(ReadOnlySpan<byte> bytes, QueueSettings queue, RunPlan plan)
     {
         var account = new QueueAccount(queue, plan);
         var fields = new WireReader(bytes);
-        var isValid = fields.Next() && account.ReadFigures(new(fields.Bytes()), fields.Field == RelativeFiguresField);
+        var isValid = fields.Next() && account.ReadFigures(new(fields.Bytes()));
         if (isValid && fields.Next())
         {
             var delay = HistogramWire.Read(new(fields.Bytes()), new(DecodeBudget.Usual));
@@ -27,19 +26,16 @@ internal sealed partial class QueueAccount
         return isValid && !fields.Failed ? account : new(queue, plan) { Gap = QueueGap.EventsMissing };
     }
 
-    /// <param name="isRelative">
-    /// Whether each message has its differences to the one before it. These compress well, but Orca 2.6 can't read them.
-    /// </param>
-    public byte[] Encode(bool isRelative)
+    public byte[] Encode()
     {
         using var to = new WireWriter();
-        var start = to.Begin(isRelative ? RelativeFiguresField : FiguresField);
+        var start = to.Begin(FiguresField);
         to.Varints(Sent, Delivered, Withdrawn, Duplicates, Late, PeakBacklog, LastSent, LastArrived, (long)Gap);
         Trend.Write(to);
         WriteAll(Groups, group => to.Varints(group));
         WriteAll(_known, known => new MessageId(known.Key, known.Value).Write(to));
         WriteAll(_early, id => id.Write(to));
-        WriteOutstanding(to, isRelative);
+        WriteOutstanding(to);
         to.Varints(FirstSent, FirstArrived, LostBeforeGap.Count, LostBeforeGap.First, LostBeforeGap.Last);
         to.End(start);
         HistogramWire.Write(DelayField, Delay, to);
@@ -57,14 +53,11 @@ internal sealed partial class QueueAccount
 
     private static long Count(ref WireReader from) => (long)Math.Min(from.Varint(), QueueTime.Never);
 
-    private void WriteOutstanding(WireWriter to, bool isRelative)
+    // Each message has its differences to the one before it, which are short and compress well.
+    private void WriteOutstanding(WireWriter to)
     {
         var ids = _outstanding.Keys.ToArray();
-        if (isRelative)
-        {
-            Array.Sort(ids, static (one, other) => (one.Sender, one.Sequence).CompareTo((other.Sender, other.Sequence)));
-        }
-
+        Array.Sort(ids, static (one, other) => (one.Sender, one.Sequence).CompareTo((other.Sender, other.Sequence)));
         to.Varints(ids.Length);
         (MessageId Id, OutstandingMessage Message) last = default;
         foreach (var id in ids)
@@ -73,11 +66,11 @@ internal sealed partial class QueueAccount
             to.Varints((long)(id.Sender - last.Id.Sender), id.Sequence - last.Id.Sequence);
             to.Varints(message.SentAt - last.Message.SentAt, message.Iteration - last.Message.Iteration);
             to.Varints(message.HasFailed ? 1 : 0, message.IsWithdrawn ? 1 : 0);
-            last = isRelative ? (id, message) : default;
+            last = (id, message);
         }
     }
 
-    private void ReadOutstanding(ref WireReader from, bool isRelative)
+    private void ReadOutstanding(ref WireReader from)
     {
         (MessageId Id, OutstandingMessage Message) last = default;
         for (var left = from.Varint(); left > 0 && !from.Failed; left--)
@@ -87,11 +80,11 @@ internal sealed partial class QueueAccount
             var iteration = last.Message.Iteration + (long)from.Varint();
             var message = new OutstandingMessage(sentAt, iteration, HasFailed: from.Varint() == 1, IsWithdrawn: from.Varint() == 1);
             _outstanding[id] = message;
-            last = isRelative ? (id, message) : default;
+            last = (id, message);
         }
     }
 
-    private bool ReadFigures(WireReader from, bool isRelative)
+    private bool ReadFigures(WireReader from)
     {
         (Sent, Delivered, Withdrawn) = (Count(ref from), Count(ref from), Count(ref from));
         (Duplicates, Late, PeakBacklog) = (Count(ref from), Count(ref from), Count(ref from));
@@ -114,19 +107,10 @@ internal sealed partial class QueueAccount
             _early.Add(MessageId.Read(ref from));
         }
 
-        ReadOutstanding(ref from, isRelative);
-        if (!from.AtEnd)
-        {
-            (FirstSent, FirstArrived) = (QueueTime.Read(ref from), QueueTime.Read(ref from));
-            var lost = new LostMessages(Count(ref from), QueueTime.Read(ref from), QueueTime.Read(ref from));
-            LostBeforeGap = Gap == QueueGap.TooManyOutstanding ? lost : default;
-        }
-        else if (Delivered > 0)
-        {
-            // The account is from a leader of Orca 2.6.
-            FirstSent = FirstArrived = QueueTime.Of(plan.WarmUp);
-        }
-
+        ReadOutstanding(ref from);
+        (FirstSent, FirstArrived) = (QueueTime.Read(ref from), QueueTime.Read(ref from));
+        var lost = new LostMessages(Count(ref from), QueueTime.Read(ref from), QueueTime.Read(ref from));
+        LostBeforeGap = Gap == QueueGap.TooManyOutstanding ? lost : default;
         return !from.Failed;
     }
 }

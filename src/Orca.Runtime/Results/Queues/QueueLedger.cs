@@ -109,7 +109,7 @@ internal sealed class QueueLedger(RunPlan plan)
         {
             Receipt = IsReceiptDue(listed) ? WriteReceipt(head) : null,
             Acknowledgment = (head with { Peaks = Accounts.ConvertAll(account => account.PeakBacklog) }).Encode(),
-            Checkpoint = (head with { Accounts = Accounts.ConvertAll(account => account.Encode(isRelative: true)) }).Encode(),
+            Checkpoint = (head with { Accounts = Accounts.ConvertAll(account => account.Encode()) }).Encode(),
         };
     }
 
@@ -124,7 +124,7 @@ internal sealed class QueueLedger(RunPlan plan)
     private byte[] WriteReceipt(QueueReceipt head)
     {
         (_takenAtReceipt, _goneAtReceipt) = (new(_taken), CountGone());
-        return (head with { Accounts = Accounts.ConvertAll(account => account.Encode(isRelative: false)) }).Encode();
+        return (head with { Accounts = Accounts.ConvertAll(account => account.Encode()) }).Encode();
     }
 
     private int CountGone() => _members.Count(member => !member.IsWorking);
