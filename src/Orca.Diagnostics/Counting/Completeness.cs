@@ -56,7 +56,7 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
         [.. FindLosses().Take(1).Select(text => new WorkGap(text)), .. UnknownKinds, .. Instances.SelectMany(instance => instance.Gaps)];
 
     public IEnumerable<string> ListUncountedStores() =>
-        OtherStores.FindUncounted([.. Instances.SelectMany(instance => instance.Stores ?? [])], tally.Databases);
+        OtherStores.FindUncounted([.. Instances.SelectMany(instance => instance.Stores)], tally.Databases);
 
     /// <summary>Lists signs of work that outlasts its request. They leave no gap, because such work has no end to wait for.</summary>
     public IEnumerable<string> ListDoubts()
@@ -94,7 +94,7 @@ internal sealed class Completeness(CountTally tally, CountEvidence evidence)
 
         foreach (var name in tally.Instances.Except(evidence.Instances.Keys))
         {
-            yield return $"{name} wasn't counted to the end. It must keep running, and its watcher needs Orca 2.5 or later.";
+            yield return $"{name} wasn't counted to the end. It must keep running, and so must its watcher.";
         }
 
         // An endpoint that nobody saw can belong to another server. One that was seen in part shows that requests get lost.

@@ -27,14 +27,14 @@ internal sealed record CountedInstance(ImmutableArray<CodeSite> Sites, Immutable
     /// <summary>Gets how many more timers it had at the end than at the start.</summary>
     public int NewTimers { get; init; }
 
-    /// <summary>Gets the stores whose clients have run, of those that can lack spans. A watcher of 2.5 sends null.</summary>
-    public string[]? Stores { get; init; }
+    /// <summary>Gets the stores whose clients have run, of those that can lack spans.</summary>
+    public string[] Stores { get; init; } = [];
 
     /// <summary>Gets the migrations that its database has and its build lacks, or null if the hook has read no history.</summary>
     public string[]? UnknownMigrations { get; init; }
 
-    /// <summary>Gets the queries behind <see cref="TargetSpan.Statement"/>. A watcher of 2.5 sends null.</summary>
-    public Statement[]? Statements { get; init; }
+    /// <summary>Gets the queries behind <see cref="TargetSpan.Statement"/>.</summary>
+    public Statement[] Statements { get; init; } = [];
 
     /// <summary>Gets the sites at which a thread waits for a task; or null if Orca's hook hasn't reported anything.</summary>
     public int[]? BlockingSites { get; init; }

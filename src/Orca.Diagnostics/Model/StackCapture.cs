@@ -14,7 +14,7 @@ internal sealed record StackCapture(double From, double To, ImmutableArray<BusyT
     /// <summary>Gets the method that called for a garbage collection, or null.</summary>
     public string? Collector { get; init; }
 
-    /// <summary>Gets the tree of calls, with mean numbers of threads as its times. A watcher of 2.4 sends none.</summary>
+    /// <summary>Gets the tree of calls, with mean numbers of threads as its times; null if a watcher had no room for it.</summary>
     public ProfileNode[]? Calls { get; init; }
 
     /// <summary>Gets the further calls that ended in native code, where a stack doesn't tell running from waiting.</summary>

@@ -270,5 +270,5 @@ internal sealed record Observations(ImmutableArray<ServiceView> Services, Immuta
 internal sealed record CountEvidence(Dictionary<string, CountedInstance> Instances, string? Loss, string? Untried)
 {
     public Statement? FindStatement(string instance, int number) =>
-        Instances.GetValueOrDefault(instance)?.Statements?.ElementAtOrDefault(number - 1);
+        Instances.GetValueOrDefault(instance)?.Statements.ElementAtOrDefault(number - 1);
 }

@@ -3,7 +3,7 @@ namespace Orca.Diagnostics.Model;
 /// <summary>What a run watches its target for.</summary>
 internal enum WatchGoal
 {
-    /// <summary>Why it is slow. That is all that Orca 2.4 knows.</summary>
+    /// <summary>Why it is slow.</summary>
     Diagnosis,
 
     /// <summary>Its work for each request.</summary>

@@ -14,10 +14,8 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
         new("Some observations had impossible times or values, and were left out.", null, IsLoss: true);
 
     /// <summary>Replaces the observations that are impossible with a gap.</summary>
-    /// <remarks>A watcher of 2.4 begins some series with a value from the year 1 on. It says nothing, so it needs no gap.</remarks>
-    public IEnumerable<Observation> Keep(IEnumerable<Observation> observations) => observations
-        .Where(observation => observation is not Observation.Level { Sample.From: < 0 })
-        .Select(observation => Holds(observation) ? observation : Refused);
+    public IEnumerable<Observation> Keep(IEnumerable<Observation> observations) =>
+        observations.Select(observation => Holds(observation) ? observation : Refused);
 
     private bool Holds(Observation observation) => observation switch
     {
@@ -39,7 +37,8 @@ internal sealed class Bounds(DateTimeOffset start, DateTimeOffset end)
     };
 
     private static bool Holds(CountedInstance counted) => All(counted.Sites, site => !site.Numbers.IsDefault)
-        && Array.TrueForAll(counted.Statements ?? [], statement => statement is { Text.Length: <= TargetText.MaxInput, Plan: null })
+        && counted is { Stores: not null, Statements: not null }
+        && Array.TrueForAll(counted.Statements, statement => statement is { Text.Length: <= TargetText.MaxInput, Plan: null })
         && All(counted.Allocations, allocation => IsAmount(allocation.Bytes))
         && All(counted.Gaps, gap => Enum.IsDefined(gap.Kind ?? default))
         && counted is { OptimizedMethods: not < 0, BackgroundQueries: not < 0 };

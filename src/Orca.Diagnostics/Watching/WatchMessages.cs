@@ -110,8 +110,7 @@ internal sealed record WatchOrder(int Format, string Session, string Label, Time
 
     public Thinning Thinning { get; init; }
 
-    /// <summary>Gets what to watch for. A watcher of 2.4 skips it, and so never says that it has counted.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    /// <summary>Gets what to watch for.</summary>
     public WatchGoal Goal { get; init; }
 
     /// <summary>Gets the latest trace IDs that the watcher saw, with spaces between them, or null once it counts for the run.</summary>
@@ -121,7 +120,7 @@ internal sealed record WatchOrder(int Format, string Session, string Label, Time
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public HeapOrder? Heap { get; init; }
 
-    /// <summary>Gets whether the run only tries the watcher. The orders of 2.4 never say so.</summary>
+    /// <summary>Gets whether the run only tries the watcher.</summary>
     [JsonIgnore]
     public bool IsTentative => SeenTraces is not null;
 }

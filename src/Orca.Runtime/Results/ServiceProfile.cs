@@ -69,7 +69,7 @@ internal sealed record GrownMethod(string Service, string Method, double Baselin
 /// <summary>When a diagnosis samples stacks.</summary>
 internal enum Sampling
 {
-    /// <summary>Only at signs of trouble. A leader of 2.4 knows nothing else.</summary>
+    /// <summary>Only at signs of trouble.</summary>
     OnSigns,
 
     /// <summary>Also now and then, so that a healthy service has a profile.</summary>

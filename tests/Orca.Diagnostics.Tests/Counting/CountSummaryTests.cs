@@ -80,7 +80,7 @@ public sealed class CountSummaryTests
     [InlineData("none", null)]
     [InlineData("overflow", "Events were lost.")]
     [InlineData("replica", "No watched process saw 1 of 2 traced requests.")]
-    [InlineData("old watcher", "shop wasn't counted to the end.")]
+    [InlineData("watcher gone", "shop wasn't counted to the end.")]
     public void Create_EachCountedRequestLooksComplete_StillNamesALoss(string trouble, string? gap)
     {
         Query(Request(), "SELECT a");
@@ -90,7 +90,7 @@ public sealed class CountSummaryTests
             case "replica": Request(isSeen: false); break;
         }
 
-        var found = Finish(isCounted: trouble != "old watcher").FindGap(WorkKind.Queries);
+        var found = Finish(isCounted: trouble != "watcher gone").FindGap(WorkKind.Queries);
 
         Assert.Equal(gap, found?[..(gap?.Length ?? found.Length)]);
     }
@@ -335,7 +335,7 @@ public sealed class CountSummaryTests
             {
                 SeesCalls = true,
                 SeesExceptions = true,
-                Stores = stores,
+                Stores = stores ?? [],
             });
         }
 

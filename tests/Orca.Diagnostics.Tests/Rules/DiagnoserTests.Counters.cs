@@ -5,7 +5,7 @@ namespace Orca.Tests.Diagnostics.Rules;
 
 public sealed partial class DiagnoserTests
 {
-    // A watcher of 2.4 sends 0 for a negative count.
+    // A broken counter shows only if it falls below 0.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

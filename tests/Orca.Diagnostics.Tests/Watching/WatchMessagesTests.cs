@@ -30,7 +30,7 @@ public sealed class WatchMessagesTests
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(shapes.ReplaceLineEndings(""))))[..8];
 
-        Assert.Equal((2, "8975bc5a"), (WatchMessages.Format, hash));
+        Assert.Equal((2, "cac8f83c"), (WatchMessages.Format, hash));
     }
 
     [Fact]

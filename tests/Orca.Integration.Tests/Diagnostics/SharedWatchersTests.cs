@@ -107,7 +107,7 @@ public sealed class SharedWatchersTests : IAsyncLifetime
         await UntilAsync(() => second.Watched is ["worker"]);
     }
 
-    // The holder is a leader of 2.4 that can't renew its order for a while.
+    // The holder is a leader that can't renew its order for a while.
     [Theory]
     [InlineData("the order expires")]
     [InlineData("reads fail")]
@@ -129,7 +129,7 @@ public sealed class SharedWatchersTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Run_ReleasedLeaderTakesItsWatcher_SaysSoAndContinuesAfterwards()
+    public async Task Run_AnotherLeaderTakesItsWatcher_SaysSoAndContinuesAfterwards()
     {
         var shop = await AddAsync("shop", Named);
         var run = await StartAsync(Named);

@@ -20,7 +20,7 @@ internal sealed record HeapReading(string Service)
     /// <summary>Gets the bytes that are left below its memory limit, or null if it has none that Orca can see.</summary>
     public long? FreeBytes { get; init; }
 
-    /// <summary>Gets whether nothing shows that it has had requests since the previous reading. A watcher of 2.5 never says so.</summary>
+    /// <summary>Gets whether nothing shows that it has had requests since the previous reading.</summary>
     public bool WasIdle { get; init; }
 
     /// <summary>Gets the .NET process that listens on the target's port, if Orca doesn't weigh it.</summary>
