@@ -39,7 +39,7 @@ public class Thresholds
 
         var run = new RunStarted { RunId = "run", Swarm = "swarm", Plan = plan, Packages = [], Drones = [], StartTime = DateTimeOffset.UnixEpoch };
         var work = new MeasuredWork(plan, [set], [new ScenarioMeasurement(3)]);
-        _work = new(plan, PlannedLoad.CreateAll(plan), work, [TimeSpan.FromMinutes(5)], TimeSpan.FromMinutes(5), new DroneDelays(run, [], lostDrone: false));
+        _work = new(plan, PlannedLoad.CreateAll(plan), work, TimeSpan.FromMinutes(5), new DroneDelays(run, [], lostDrone: false));
     }
 
     [Benchmark]

@@ -2,7 +2,7 @@ using Orca.Measurement.Histograms;
 
 namespace Orca.Measurement;
 
-/// <summary>How much of some times passed while the drone was congested. Drones before 2.8 send none.</summary>
+/// <summary>How much of some times passed while the drone was congested.</summary>
 internal sealed class DelayMeasurement(int precision) : IMeasured<DelayMeasurement>
 {
     /// <summary>The shortest delay that is kept. A saturated drone has one for each request, and nearly all are shorter.</summary>

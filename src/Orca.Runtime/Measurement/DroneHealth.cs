@@ -34,10 +34,10 @@ internal sealed record DroneHealth
     /// <summary>Gets how long work items waited for a thread, in nanoseconds, measured every 20 ms.</summary>
     public required Histogram SchedulingDelay { get; init; }
 
-    /// <summary>Gets for how long threads that run users were blocked, measured every 20 ms; zero from drones before 2.2.</summary>
+    /// <summary>Gets for how long threads that run users were blocked, measured every 20 ms.</summary>
     public TimeSpan Blocked { get; init; }
 
-    /// <summary>Gets for how long the process didn't run at all, in pauses of a second or more; zero from drones before 2.6.</summary>
+    /// <summary>Gets for how long the process didn't run at all, in pauses of a second or more.</summary>
     public TimeSpan Suspended { get; init; }
 
     /// <summary>Gets the share of its processors that the process used, 0 to 1.</summary>

@@ -28,7 +28,7 @@ internal sealed class EdgeMeasurement(int precision) : IMeasured<EdgeMeasurement
     /// <summary>Fixed iterations: the run times at which the last ones ended, in microseconds.</summary>
     public Histogram LastEnds = new(precision);
 
-    /// <summary>Users stages: the active times of interrupted iterations. Drones before 2.8 send neither these nor the next.</summary>
+    /// <summary>Users stages: the active times of interrupted iterations.</summary>
     public Histogram CutTimes = new(precision);
 
     /// <summary>Users stages: how much of the measured user time those iterations took.</summary>

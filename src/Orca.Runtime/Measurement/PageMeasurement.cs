@@ -49,7 +49,7 @@ internal sealed record PageMeasurement : IMeasured<PageMeasurement>
     /// <summary>The steps on interactive pages that have ended by a silence, by name.</summary>
     public Dictionary<string, WatchedStep> Watched { get; init; } = new(StringComparer.Ordinal);
 
-    /// <summary>The steps in thresholds that Orca named after their request. Drones before 2.5 send none.</summary>
+    /// <summary>The steps in thresholds that Orca named after their request.</summary>
     public Dictionary<string, ErrorCount> NamedSteps { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>Where a browser wouldn't have submitted a form, by cause, with a sentence as the sample.</summary>

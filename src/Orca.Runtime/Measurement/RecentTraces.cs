@@ -89,7 +89,7 @@ internal sealed record TracedRequest(string TraceId, string Scenario, string End
     /// <summary>Gets the header's parent ID, which is the parent of the server's span, as 16 hexadecimal digits in lower case.</summary>
     public string SpanId { get; init; } = "";
 
-    /// <summary>Gets the name of the innermost step that sent it. Drones before 2.5 leave it empty.</summary>
+    /// <summary>Gets the name of the innermost step that sent it.</summary>
     public string Step { get; init; } = "";
 
     /// <summary>Gets whether it is an action on a circuit, whose <see cref="Endpoint"/> is the name of its step.</summary>

@@ -86,7 +86,7 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public EdgeMeasurement? Edges;
 
-    /// <summary>The users that tried to start, or null without a start. Drones before 2.3 send none.</summary>
+    /// <summary>The users that tried to start, or null without a start.</summary>
     public StartMeasurement? Starting;
 
     public ListenerMeasurement? Listening;
@@ -98,16 +98,16 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>The iterations in <see cref="Uncovered"/> that only failed by statuses after which the same endpoint succeeded.</summary>
     public long Retried;
 
-    /// <summary>The time in which users disposed the scopes of their iterations. Drones before 2.7 send none.</summary>
+    /// <summary>The time in which users disposed the scopes of their iterations.</summary>
     public long DisposalTicks;
 
-    /// <summary>1 if a request went to the plan's target. Drones before 2.7 send neither this nor <see cref="OtherHost"/>.</summary>
+    /// <summary>1 if a request went to the plan's target.</summary>
     public long ReachedTarget;
 
     /// <summary>Where a request went before the first one to the target, or null.</summary>
     public string? OtherHost;
 
-    /// <summary>The part of each finished iteration's active time. Drones before 2.8 send none of the figures from here on.</summary>
+    /// <summary>The part of each finished iteration's active time.</summary>
     public DelayMeasurement? Congested;
 
     /// <summary>The active times of the iterations that timed out while the drone was congested for most of that time.</summary>
@@ -218,7 +218,7 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>The stuck users, by step.</summary>
     public Dictionary<string, StuckMeasurement> Stuck { get; init; } = new(StringComparer.Ordinal);
 
-    /// <summary>The polls, by step. Drones before 2.8 send none.</summary>
+    /// <summary>The polls, by step.</summary>
     public Dictionary<string, PollMeasurement> Polls { get; init; } = new(StringComparer.Ordinal);
 
     public Dictionary<string, StepMeasurement> Steps { get; init; } = new(StringComparer.Ordinal);
@@ -234,7 +234,7 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
 
     public Dictionary<string, StreamMeasurement> Streams { get; init; } = new(StringComparer.Ordinal);
 
-    /// <summary>The stages of a load that has several, by <see cref="StageMeasurement.KeyOf"/>. Drones before 2.3 send none.</summary>
+    /// <summary>The stages of a load that has several, by <see cref="StageMeasurement.KeyOf"/>.</summary>
     public Dictionary<string, StageMeasurement> Stages { get; init; } = new(StringComparer.Ordinal);
 
     /// <summary>The stamps, by channel.</summary>
@@ -334,7 +334,7 @@ internal sealed record ErrorCount(long Count, string? Sample) : IMeasured<ErrorC
     /// <summary>For the failed requests of a step: the headers and the start of both bodies of the first one.</summary>
     public string? Example;
 
-    /// <summary>The parts of <see cref="Sample"/>. Drones before 2.3 send none.</summary>
+    /// <summary>The parts of <see cref="Sample"/>.</summary>
     public ErrorFacts Facts;
 
     /// <summary>The drone that <see cref="Sample"/> is from. The leader of several drones sets it.</summary>

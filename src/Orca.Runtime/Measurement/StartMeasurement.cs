@@ -12,7 +12,7 @@ internal sealed class StartMeasurement : IMeasured<StartMeasurement>
     /// <summary>What a failed start took from feeds, such as <c>row 4 of users.csv</c>.</summary>
     public string? Rows;
 
-    /// <summary>The request of one failed start, or null. Drones before 2.5 send none.</summary>
+    /// <summary>The request of one failed start, or null.</summary>
     public ErrorCount? Shown;
 
     public static FigureList<StartMeasurement> Figures { get; } = new FigureList<StartMeasurement>()

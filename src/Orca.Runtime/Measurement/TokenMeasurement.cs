@@ -2,7 +2,7 @@ using Orca.Measurement.Histograms;
 
 namespace Orca.Measurement;
 
-/// <summary>What a scenario has done for its bearer tokens, and what they have cost it. Drones before 2.5 send none.</summary>
+/// <summary>What a scenario has done for its bearer tokens, and what they have cost it.</summary>
 internal sealed class TokenMeasurement(int precision) : IMeasured<TokenMeasurement>
 {
     /// <summary>The times of all fetches.</summary>
@@ -28,7 +28,7 @@ internal sealed class TokenMeasurement(int precision) : IMeasured<TokenMeasureme
     /// <summary>Of those, the ones whose token came from the login of a <c>.http</c> file.</summary>
     public long ExpiredOfLogin;
 
-    /// <summary>The requests that failed with 401, although they had a valid token from Orca. Drones before 2.6 send none.</summary>
+    /// <summary>The requests that failed with 401, although they had a valid token from Orca.</summary>
     public long Refused;
 
     /// <summary>Of those, the ones whose token Orca was replacing, or had just replaced.</summary>

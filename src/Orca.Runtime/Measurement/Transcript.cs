@@ -59,6 +59,6 @@ internal enum TranscriptKind
     Step,
     Check,
 
-    /// <summary>What a user did on a page. A leader before 2.3 shows it like a request.</summary>
+    /// <summary>What a user did on a page.</summary>
     Action,
 }

@@ -240,7 +240,7 @@ public sealed record ScenarioReport
     /// <summary>Gets the figures of the warm-up, or <see langword="null"/> if the plan has none.</summary>
     public WorkStatistics? WarmUp { get; init; }
 
-    /// <summary>Gets the figures of each stage; <see langword="null"/> for a single stage, and empty with drones before 2.3.</summary>
+    /// <summary>Gets the figures of each stage; <see langword="null"/> for a single stage, and empty if they weren't measured.</summary>
     public ImmutableArray<StageStatistics>? Stages { get; init; }
 
     /// <summary>Gets the number of observations that were counted as <c>(other)</c>, because the test used too many names.</summary>

@@ -175,9 +175,7 @@ internal sealed class OracleRun
             }
         }
 
-        // Since 2.4, drones say that they gave up. Older ones depend on the leader's guess, which is tested where it can work:
-        // if their last iteration ends well before the plan does.
-        if (Case.DronesGiveUpAt is { } gaveUp && _time.Now - start + TimeSpan.FromSeconds(3) > plan.Duration)
+        if (Case.DronesGiveUpAt is { } gaveUp)
         {
             ending = ending with { GaveUp = [.. drones.Select(drone => (drone.Key.Drone, TimeSpan.FromSeconds(gaveUp)))] };
         }

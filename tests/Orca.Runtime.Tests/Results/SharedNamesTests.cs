@@ -5,7 +5,7 @@ using Orca.Results;
 
 namespace Orca.Tests.Results;
 
-/// <summary>Thresholds whose name fits a step and an endpoint, from the measurements that drones of 2.4 send too.</summary>
+/// <summary>Thresholds whose name fits a step and an endpoint.</summary>
 public sealed class SharedNamesTests
 {
     private readonly Recorder _drone = new(3, ["requests"]);

@@ -130,16 +130,19 @@ public sealed class StageThresholdTests
     }
 
     [Fact]
-    public void Judge_DroneMeasuresNoStages_IsUndecidedAndSaysWhy()
+    public void Judge_StageEndsEarlyWithinTheWarmUp_IsUndecidedAndSaysWhy()
     {
-        var plan = FakeRun.Plan(FakeRun.Scenario("shop", [.. Shop.Load]));
-        var run = new FakeRun(plan with { Thresholds = Thresholds.Parse("p95 < 1s during stage 2") });
-        run.Drones[0].Iterate(400);
+        var half = TimeSpan.FromSeconds(30);
+        var shop = FakeRun.Scenario("shop", new IterationsStage(4, 4, half), new UsersStage(1, 1, half), new UsersStage(2, 2, half));
+        var thresholds = Thresholds.Parse("shop p95 < 1s during stage 1");
+        var run = new FakeRun(FakeRun.Plan(shop) with { WarmUp = TimeSpan.FromSeconds(10), Thresholds = thresholds });
+        run.Ledger.Follow([new("", "shop", LoadChange.NextStage, TimeSpan.FromSeconds(2), "leader")]);
+        run.Drones[0].Iterate(4, warmUp: true).Iterate(400).UserTime(82);
 
-        var report = run.Finish(20);
+        var report = run.Finish(62);
 
-        Assert.Equal((Verdict.Invalid, "update-drones"), (report.Verdict, report.Sentence.AdviceCode));
-        Assert.Equal("'p95 < 1s during stage 2' is undecided. Drones before Orca 2.3 don't measure each stage.", report.Sentence.Text);
+        Assert.Equal((Verdict.Invalid, "shorten-warm-up"), (report.Verdict, report.Sentence.AdviceCode));
+        Assert.Equal("'shop p95 < 1s during stage 1' is undecided. Stage 1 of 'shop' ended within the warm-up.", report.Sentence.Text);
     }
 
     [Theory]

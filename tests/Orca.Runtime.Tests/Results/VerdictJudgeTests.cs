@@ -75,14 +75,17 @@ public class VerdictJudgeTests
     }
 
     [Theory]
-    [InlineData("pay errors < 5%")]
-    [InlineData("pay/card errors < 5%")]
-    [InlineData("swarm errors < 5%")]
-    public void Judge_ThresholdOnErrors_ReplacesTheDefaultLimit(string text)
+    [InlineData("pay errors < 5%", 0)]
+    [InlineData("pay/card errors < 5%", 4)]
+    [InlineData("swarm errors < 5%", 0)]
+    public void Judge_ThresholdOnErrors_ReplacesTheDefaultLimit(string text, int covered)
     {
         var limit = Thresholds.That(text, new(StatisticKind.Errors), "<", 0.05, percent: true);
 
-        Assert.Equal(Verdict.Passed, Arrivals(1, (drone, _) => drone.Iterate(96).Iterate(4, error: "Refused").Step("card", 100, failed: 4), limit).Finish(1).Verdict);
+        var run = Arrivals(1, (drone, _) => drone.Iterate(96).Iterate(4, error: "Refused").Step("card", 100, failed: 4), limit);
+        run.Drones[0][0].Covered = covered;
+
+        Assert.Equal(Verdict.Passed, run.Finish(1).Verdict);
     }
 
     [Fact]
@@ -233,7 +236,14 @@ public class VerdictJudgeTests
     {
         var rate = Thresholds.That("import rate > 45/s", new(StatisticKind.Rate), ">", 45);
         var plan = FakeRun.Plan(FakeRun.Fixed("import", 100, 60), FakeRun.Open("pay", 10, 10)) with { Thresholds = [rate with { Abort = true }] };
-        var run = Run(plan, 10, (drone, second) => drone.Iterate(second <= 2 ? 50 : 0).Iterate(10, scenario: 1));
+        var run = Run(plan, 10, (drone, second) =>
+        {
+            drone.Iterate(second <= 2 ? 50 : 0).Iterate(10, scenario: 1);
+            if (second == 2)
+            {
+                (drone[0].Edges = new(plan.Precision)).LastEnds.Record(2_000_000);
+            }
+        });
 
         Assert.Empty(run.Ledger.BrokenAbortingThresholds());
         var report = run.Finish(10, ending => ending with { IsDone = true });

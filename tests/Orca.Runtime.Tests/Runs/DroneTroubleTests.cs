@@ -1,8 +1,5 @@
-using System.Text;
-using System.Text.Json.Nodes;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Swarm;
 using Orca.Tests.Simulation;
 
 namespace Orca.Tests.Runs;
@@ -69,20 +66,12 @@ public sealed class DroneTroubleTests
         Assert.Equal((Verdict.Passed, true, "Orca lost drone drone-2."), (report.Verdict, report.Sentence.IsWarning, report.Sentence.Text));
     }
 
-    // Drones before 2.4 don't say that they gave up.
     [Theory]
-    [InlineData(11, false)]
-    [InlineData(30, false)]
-    [InlineData(400, false)]
-    [InlineData(11, true)]
-    [InlineData(400, true)]
-    public async Task Run_LeaderSleepsPastItsTimeout_CountsTheWholePlanAndSaysWhy(int seconds, bool areReleased)
+    [InlineData(11)]
+    [InlineData(30)]
+    [InlineData(400)]
+    public async Task Run_LeaderSleepsPastItsTimeout_CountsTheWholePlanAndSaysWhy(int seconds)
     {
-        _swarm.Rewrite = register => areReleased && register.Name.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal)
-            && register.Value.Span is [(byte)'{', ..] && JsonNode.Parse(register.Value.Span) is JsonObject json && json.Remove("gaveUpAtMs")
-                ? register with { Value = Encoding.UTF8.GetBytes(json.ToJsonString()) }
-                : register;
-
         var report = await SleepAsync(DrivenSwarm.Plan(2, rate: 3, seconds: 300), seconds);
 
         Assert.Equal((ExitCode.Invalid, "drones-gave-up"), (report.ExitCode, report.Sentence.Code));

@@ -74,7 +74,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     public double? P99Of(CapacityTrial trial) => Queue is null ? trial.P99 : trial.DeliveryP99;
 
     /// <summary>Returns rules whose default condition leaves out think time, once a trial has thought; otherwise null.</summary>
-    /// <remarks>A search doesn't begin with them, because drones before 2.2 reject a plan with that statistic.</remarks>
+    /// <remarks>A search doesn't begin with them, so that the answer for a test that never thinks names the plain p99.</remarks>
     public TrialRules? LeaveOutThinking(RunReport report) =>
         HasDefaultTime && report.Scenarios[0].Measured.Active is not null
         && ThresholdText.Parse(DefaultActiveTime).TryGet(out var active, out _)

@@ -12,10 +12,6 @@ internal static class StageTables
     public static IEnumerable<Table> List(RunReport report) =>
         report.Scenarios.Where(scenario => scenario.Stages is [_, ..]).Select(Create);
 
-    public static TableNote ExplainMissing(RunReport report) => new(report.Scenarios.Any(scenario => scenario.Stages is [])
-        ? "For the metrics of each stage, all drones need Orca 2.3 or later."
-        : null);
-
     private static Table Create(ScenarioReport scenario)
     {
         var stages = scenario.Stages!.Value;

@@ -12,12 +12,7 @@ internal static class WorkTables
 
     public static Table Measured(RunReport report) => Create("Scenarios and steps", report, scenario => scenario.Measured) with
     {
-        Notes =
-        [
-            new(TimesNote, ShownIn.Page),
-            new(report.Totals.Active is null ? null : WorkText.ActiveNote),
-            StageTables.ExplainMissing(report),
-        ],
+        Notes = [new(TimesNote, ShownIn.Page), new(report.Totals.Active is null ? null : WorkText.ActiveNote)],
     };
 
     public static Table WarmUp(RunReport report)

@@ -45,10 +45,6 @@ internal sealed class DroneDelays
     /// <summary>Whether a drone was lost, or its final measurements didn't arrive.</summary>
     public bool LostDrone { get; }
 
-    /// <summary>Whether a drone ran a scenario of several stages without measuring each, as those before Orca 2.3 do.</summary>
-    public bool LacksStages(string scenario) => _members.SelectMany(member => member.Newest!.Scenarios)
-        .Any(one => one.Name == scenario && one.Measured is { Started: > 0, Stages.Count: 0 });
-
     /// <summary>Counts the errors that a lost drone may have caused: the others take over its load, but not its unique rows.</summary>
     public long CountWithoutRows(Dictionary<string, ErrorCount> errors) => LostDrone && errors.TryGetValue(NoRowLeft, out var error) ? error.Count : 0;
 

@@ -71,10 +71,7 @@ internal sealed class FailedWork
     {
         get
         {
-            // Drones before 2.2 don't say which of their failed iterations are covered.
-            var told = Work.Uncovered.Values.Sum(error => error.Count) - Work.InterruptedUncovered;
-            var untold = Math.Max(0, Work.Failed + Work.CarriedFailed - Work.Covered - told);
-            var ended = told + Math.Max(0, untold - EstimateCovered());
+            var ended = Math.Max(0, Work.Failed + Work.CarriedFailed - Work.Covered);
             var inOtherStages = _iterationsInStages == 0 ? ended : Work.Failed + Work.CarriedFailed - _iterationsInStages;
             return Math.Min(ended, inOtherStages);
         }
@@ -94,8 +91,7 @@ internal sealed class FailedWork
     public bool HaveAllSurvived => Work.Survived >= Iterations.Count;
 
     /// <summary>Gets how many failed requests are within thresholds that held.</summary>
-    public long AllowedRequests => WithLocations(work =>
-        Math.Max(work._requestsInStages, work.CountCovered(work.RequestLimits.Where(limit => limit.Result.Passed), http => http.Failed)));
+    public long AllowedRequests => WithLocations(work => Math.Max(work._requestsInStages, work.CountCoveredRequests()));
 
     // The errors of an endpoint are its failed requests.
     private IEnumerable<(Threshold Planned, ThresholdResult Result)> RequestLimits => _limits.Where(limit =>
@@ -183,25 +179,11 @@ internal sealed class FailedWork
     private long WithLocations(Func<FailedWork, long> count, Func<FailedWork, bool>? isLeftOut = null) =>
         count(this) + _locations.Sum(one => (isLeftOut?.Invoke(one.Limited) == true ? 0 : count(one.Limited)) - count(one.Plain));
 
-    private long EstimateCovered()
-    {
-        var held = RequestLimits.Where(limit => limit.Result.Passed).ToList();
-        var ofRequests =
-            Work.Errors.Where(error => error.Key != HttpMeasurement.TooManyRedirects && HttpMeasurement.IsOfRequest(error.Key));
-        var elsewhere = Work.Requests.Sum(Fatal) - CountCovered(held, Fatal);
-        var inSteps = _limits.Where(limit => limit.Planned.CountsFailures).Select(limit => limit.Planned.Step).Distinct()
-            .Sum(step => Work.Steps.GetValueOrDefault(step ?? "")?.Failed ?? 0);
-        var allowed = CountCovered(held, http => http.Failed);
-        return Math.Max(inSteps, Math.Clamp(ofRequests.Sum(error => error.Value.Count) - elsewhere, 0, allowed));
-
-        static long Fatal(HttpMeasurement http) => http.Failed - http.CountErrors(HttpMeasurement.IsRejection);
-    }
-
     // Each request is in the scenario, in a step, and under an endpoint, so only limits of the same kind add up.
-    private long CountCovered(IEnumerable<(Threshold Planned, ThresholdResult Result)> limits, Func<HttpMeasurement, long> count) => limits
+    private long CountCoveredRequests() => RequestLimits.Where(limit => limit.Result.Passed)
         .Select(limit => limit.Planned.Step).Distinct().GroupBy(name => name is null ? (bool?)null : Work.Steps.ContainsKey(name))
         .Select(names => names.Where(name => name is null || !Work.PathOf(name).Skip(1).Any(names.Contains)))
-        .Select(outermost => outermost.SelectMany(Work.RequestsWithin).Sum(count)).DefaultIfEmpty().Max();
+        .Select(outermost => outermost.SelectMany(Work.RequestsWithin).Sum(http => http.Failed)).DefaultIfEmpty().Max();
 }
 
 /// <summary>How many of some iterations failed.</summary>

@@ -16,7 +16,6 @@ internal static class FirstFailure
     public static (HttpMeasurement Http, ErrorStatistics Error)? Before(
         ScenarioMeasurement work, IEnumerable<HttpMeasurement> requests, HttpMeasurement later, string kind)
     {
-        // Drones before 2.2 send no order.
         var order = work.Steps.Values.FirstOrDefault(step => step.Http == later)?.Order ?? 0;
         var earlier = work.Steps.Values.Where(step => step.Order > 0 && step.Order < order && requests.Contains(step.Http))
             .OrderBy(step => step.Order).Select(step => step.Http!);

@@ -17,15 +17,16 @@ internal static class GivingUp
             return ending with { GaveUp = [] };
         }
 
-        // Drones before 2.4 don't say so, but nothing else ends a load that is still planned.
+        // A drone that was stopped counts too, if no leader was there to hand its load to another.
         var end = ending.IsDone ? planned.Max(load => load.Scenario.End) : ending.RunTime;
         var known = events.Where(one => one.Kind == RunEventKind.DroneLost).Select(one => one.Drone)
             .Concat(ending.GaveUp.Select(one => one.Drone)).ToHashSet();
-        var silent = members.Where(member => member.Newest is { Header.Final: true } && !known.Contains(member.Key.Drone))
+        var stopped = members.Where(member => ending.LeftUnnoticed.Contains(member.Key.Drone))
+            .Where(member => member.Newest is { Header.Final: true } && !known.Contains(member.Key.Drone))
             .Where(member => member.Standing is not { HasHandedOver: true })
             .Where(member => planned.Any(load => HasLoad(load, member.MeasuredTo + Slack, end)))
             .Select(member => (member.Key.Drone, member.MeasuredTo));
-        ending = ending with { GaveUp = [.. ending.GaveUp, .. silent] };
+        ending = ending with { GaveUp = [.. ending.GaveUp, .. stopped] };
         if (ending.GaveUp.Count == 0)
         {
             return ending;

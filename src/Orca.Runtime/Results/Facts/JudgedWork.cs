@@ -7,7 +7,7 @@ using Orca.Results.Merging;
 namespace Orca.Results.Facts;
 
 /// <summary>Compares the measured work with the planned load, up to a run time.</summary>
-internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> planned, MeasuredWork work, IReadOnlyList<TimeSpan> lastFinished, TimeSpan to, DroneDelays delays)
+internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> planned, MeasuredWork work, TimeSpan to, DroneDelays delays)
 {
     private readonly WorkRates?[] _rates = new WorkRates?[plan.Scenarios.Length];
     private readonly Dictionary<string, TimeSpan> _spans = [];
@@ -87,10 +87,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
             return planEnd;
         }
 
-        // Drones before 2.2 only show the interval in which that was.
-        var last = work.Measured[scenario].Edges?.LastEnds.Max ?? 0;
-        var done = last > 0 ? TimeSpan.FromMicroseconds(last) : lastFinished[scenario];
-        return done < planEnd ? done : planEnd;
+        var done = TimeSpan.FromMicroseconds(work.Measured[scenario].Edges?.LastEnds.Max ?? 0);
+        return done > TimeSpan.Zero && done < planEnd ? done : planEnd;
     }
 
     /// <summary>The run time up to which the work is measured.</summary>
@@ -100,7 +98,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     public List<StageWork> StagesOf(int scenario) =>
         _stages[scenario] ??= StageWork.List(this, scenario);
 
-    /// <summary>Finds the stage of a threshold. Returns null if it names none, or if a drone doesn't measure stages.</summary>
+    /// <summary>Finds the stage of a threshold. Returns null if it names none, or if that stage ended within the warm-up.</summary>
     public StageWork? FindStage(Threshold threshold)
     {
         if (threshold.Stage is not { } number)
@@ -112,7 +110,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         var (scenario, stages) = (plan.Scenarios[index], StagesOf(index));
         if (stages.Count > 0)
         {
-            return delays.LacksStages(scenario.Name) ? null : stages.Find(stage => stage.Period.Number == number);
+            return stages.Find(stage => stage.Period.Number == number);
         }
 
         var window = WindowOf(index, to);

@@ -89,7 +89,7 @@ internal sealed class RunOutcome(
     public List<FailedWork> Failed => field ??= [.. Plan.Scenarios.Select((_, scenario) => new FailedWork(this, Thresholds, scenario))];
 
     public JudgedWork Judged => _judged ??= new(
-        Plan, planned, totals, series.LastFinished, ending.RunTime, new(started, members, LacksDrones))
+        Plan, planned, totals, ending.RunTime, new(started, members, LacksDrones))
     {
         IsDone = ending.IsDone,
         Target = ending.Work,

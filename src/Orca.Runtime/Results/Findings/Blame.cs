@@ -64,8 +64,7 @@ internal sealed class Blame(RunOutcome run)
         return excuse switch
         {
             Excuse.MachineLimit => finding with { Cause = InvalidCause.Generator, Limit = LimitOwner.Generator },
-            Excuse.OldDrones =>
-                finding with { Advice = new("update-drones", "Update all drones, or put the threshold on the whole scenario.") },
+            Excuse.StageInWarmUp => finding with { Advice = new("shorten-warm-up", "Shorten the warm-up, or name a later stage.") },
             Excuse.Clocks => finding with { Advice = new("use-one-clock", "Use one drone, or a Redis that is nearer to the drones.") },
             Excuse.TooManySenders => finding with { Advice = new("fewer-senders", "Let fewer users stamp their messages.") },
             Excuse.MissingMessages when QueueThresholds.QueueOf(finding.Violation.Planned, run.Judged) is { } queue =>

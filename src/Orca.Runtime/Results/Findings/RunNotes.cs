@@ -119,12 +119,6 @@ internal static class RunNotes
                 + "The verdict counts them, but the tables don't.");
         }
 
-        if (work.Endpoints.Count > 0 && ofDrones.Exists(drone => drone?.Measured is { Endpoints.Count: 0 } own && own.Requests.Any()))
-        {
-            yield return new("endpoints-incomplete", Severity.Note,
-                $"The endpoints of '{name}' lack the requests of drones that run Orca 2.0. Update these drones.");
-        }
-
         if (work.Endpoints.Count > EndpointTable.Cap || work.Endpoints.ContainsKey(NameTable.OtherName))
         {
             yield return new("too-many-endpoints", Severity.Note, $"'{name}' requested more than {EndpointTable.Cap} endpoints, {Rest} "

@@ -19,7 +19,6 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
 
     private readonly IntervalBuilder _builder = new(started);
     private readonly List<SnapshotDelta> _deltas = [];
-    private readonly TimeSpan[] _lastFinished = new TimeSpan[started.Plan.Scenarios.Length];
     private readonly QueueSeries _queueSeries = new();
     private RestoredWork? _restored;
     private bool _resuming;
@@ -53,9 +52,6 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
 
     /// <summary>The work that is in restored intervals but in no member's snapshots, or null. Read this after closing all intervals.</summary>
     public MeasuredWork? Unmatched => _restored?.Unmatched is { IsEmpty: false } unmatched ? unmatched : null;
-
-    /// <summary>The end of the last interval in which iterations finished, for each scenario.</summary>
-    public IReadOnlyList<TimeSpan> LastFinished => _lastFinished;
 
     private TimeSpan Length => started.Interval;
 
@@ -346,10 +342,6 @@ internal sealed class IntervalSeries(RunStarted started, IReadOnlyCollection<Led
     {
         ClosedTo = interval.To;
         _queueSeries.Note(interval);
-        for (var i = 0; i < _lastFinished.Length; i++)
-        {
-            _lastFinished[i] = interval.Scenarios[i].Response is not null ? interval.To : _lastFinished[i];
-        }
     }
 
     private ImmutableArray<MemberDelay> DelaysAtWarmUp() =>

@@ -16,12 +16,7 @@ internal sealed class StageFigures(RunOutcome run, int scenario)
         var stages = run.Judged.StagesOf(scenario).Where(stage =>
             stage.Measured.Response.Count + stage.Measured.Interrupted + stage.Measured.Requests > 0
             || (!stage.Period.IsPause && stage.Period.From < run.Ending.RunTime)).ToList();
-        if (stages.Count == 0)
-        {
-            return null;
-        }
-
-        return run.Judged.Delays.LacksStages(_name) ? [] : [.. stages.Select(Build)];
+        return stages.Count == 0 ? null : [.. stages.Select(Build)];
     }
 
     private StageStatistics Build(StageWork work)

@@ -21,7 +21,7 @@ internal static class SharedNames
         return measured.Steps.ContainsKey(name) && measured.Endpoints.ContainsKey(name) ? threshold with { IsOfEndpoint = true } : null;
     }
 
-    /// <summary>Returns whether Orca named the step of a threshold. Drones before 2.5 don't say so for the calls of a page.</summary>
+    /// <summary>Returns whether Orca named the step of a threshold.</summary>
     public static bool IsNamedByOrca(Threshold threshold, JudgedWork work) =>
         SourceParameters.HasNamed(work.Plan, threshold.Step!)
         || work.FindScenario(threshold.Scenario)?.Pages?.NamedSteps.ContainsKey(threshold.Step!) == true;

@@ -8,12 +8,13 @@ internal static class StageThresholds
 {
     public static ThresholdReading Read(Threshold threshold, JudgedWork work)
     {
+        var (name, kind) = ($"Stage {threshold.Stage} of {ThresholdEvaluator.Name(threshold)}", threshold.Statistic.Kind);
         if (work.FindStage(threshold) is not { Measured: var measured } stage)
         {
-            return ThresholdReading.Missing("Drones before Orca 2.3 don't measure each stage.");
+            // Fixed iterations can end sooner than the plan expects.
+            return ThresholdReading.Missing($"{name} ended within the warm-up.");
         }
 
-        var (name, kind) = ($"Stage {threshold.Stage} of {ThresholdEvaluator.Name(threshold)}", threshold.Statistic.Kind);
         if (!HasBegun(threshold, work))
         {
             return ThresholdReading.Missing($"{name} didn't begin.");

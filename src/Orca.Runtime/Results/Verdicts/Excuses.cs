@@ -19,7 +19,7 @@ internal sealed partial class Excuses(RunOutcome run)
         new(Excuse.MachineLimit, _ => run.Ending.Limit is not null) { OnlyAtEnd = true },
 
         // The measurements can't decide a threshold.
-        new(Excuse.OldDrones, one => one.Planned is { Stage: not null } planned && WorkOf(one).FindStage(planned) is null),
+        new(Excuse.StageInWarmUp, one => one.Planned is { Stage: not null } planned && WorkOf(one).FindStage(planned) is null),
         new(Excuse.MissingMessages, DependsOnMissingMessages) { EvenIfHeld = true },
         new(Excuse.Clocks, IsWithinClockError) { EvenIfHeld = true },
         new(Excuse.TooManySenders, HeldWithUnfollowedSenders) { EvenIfHeld = true },
@@ -358,7 +358,7 @@ internal sealed partial class Excuses(RunOutcome run)
 internal enum Excuse
 {
     MachineLimit,
-    OldDrones,
+    StageInWarmUp,
     MissingMessages,
     Clocks,
     TooManySenders,
