@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm.Redis;
 
 namespace Orca.SwarmBench;

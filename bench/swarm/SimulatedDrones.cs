@@ -1,5 +1,4 @@
 using Orca.Measurement;
-using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.SwarmBench;

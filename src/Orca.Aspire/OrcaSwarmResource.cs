@@ -49,7 +49,7 @@ public sealed class OrcaSwarmResource : ExecutableResource
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
         var log = services.GetRequiredService<ResourceLoggerService>().WatchAsync(this);
         Task logged = log.SelectMany(lines => lines)
-            .AnyAsync(line => line.Content.Contains("Orca.Runs.Drone", StringComparison.Ordinal), either.Token).AsTask();
+            .AnyAsync(line => line.Content.Contains("Orca.Runs.Drones", StringComparison.Ordinal), either.Token).AsTask();
         await logged.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

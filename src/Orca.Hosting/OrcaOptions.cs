@@ -182,7 +182,7 @@ public sealed class OrcaOptions
     /// <summary>Gets or sets whether a program's setup has failed, so that there is no target to look for.</summary>
     internal bool HasNoTarget { get; set; }
 
-    internal Runs.StartPolicy Allowed => new([.. AllowedPackages], new([.. AllowedTargets]));
+    internal Runs.Leading.StartPolicy Allowed => new([.. AllowedPackages], new([.. AllowedTargets]));
 
     internal bool Diagnoses => Diagnose || DiagnosesNamed || !CountWork;
 

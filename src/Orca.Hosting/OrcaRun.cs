@@ -1,7 +1,7 @@
 using Orca.Analysis.Trends;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 
 namespace Orca.Hosting;

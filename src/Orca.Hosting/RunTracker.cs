@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
+using Orca.Swarm;
 
 namespace Orca.Hosting;
 

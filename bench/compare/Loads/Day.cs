@@ -8,7 +8,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Files;
 using Orca.Results.Reporting;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Swarm.Redis;
 

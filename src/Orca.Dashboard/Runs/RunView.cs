@@ -6,7 +6,7 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Text;
 using Orca.Results.Thresholds;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 
 namespace Orca.Dashboard.Runs;

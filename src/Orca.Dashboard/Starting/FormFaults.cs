@@ -4,7 +4,7 @@ using Orca.Dashboard.Access;
 using Orca.Execution.Connections;
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Dashboard.Starting;
 

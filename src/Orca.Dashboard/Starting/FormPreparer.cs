@@ -9,7 +9,7 @@ using Orca.Hosting.Packing;
 using Orca.Hosting.Sources;
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Dashboard.Starting;
 

@@ -6,7 +6,7 @@ using Orca.Outputs.Files;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results.Text;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Dashboard.Starting;
 

@@ -6,7 +6,7 @@ using Orca.Hosting.Leaders;
 using Orca.Packages;
 using Orca.Results;
 using Orca.Results.Text;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Dashboard.Starting;
 

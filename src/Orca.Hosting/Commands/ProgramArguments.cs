@@ -3,7 +3,7 @@ using System.Globalization;
 using Orca.Hosting.Configuration;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Commands;
 

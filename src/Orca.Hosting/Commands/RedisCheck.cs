@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Connectors;
-using Orca.Runs;
+using Orca.Swarm;
 using Orca.Swarm.Redis;
 
 namespace Orca.Hosting.Commands;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Configuration;
 

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Isolation;
-using Orca.Runs;
+using Orca.Runs.Drones;
+using Orca.Swarm;
 
 namespace Orca.Hosting.Drones;
 

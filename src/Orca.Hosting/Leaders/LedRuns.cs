@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.History;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
+using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;
 

@@ -2,7 +2,7 @@ using System.Security.Claims;
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Configuration;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;

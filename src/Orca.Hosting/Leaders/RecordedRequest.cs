@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Leaders;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Orca.Hosting.History;
-using Orca.Runs;
+using Orca.Runs.Leading;
+using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;
 

@@ -15,7 +15,7 @@ using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
 using Orca.Results.Series;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Runs.Workers;
 
 namespace Orca.Hosting.Leaders;

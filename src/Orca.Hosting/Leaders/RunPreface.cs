@@ -1,5 +1,5 @@
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Leaders;
 

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.History;
-using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;

@@ -6,7 +6,6 @@ using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
 using Orca.Hosting.History;
 using Orca.Hosting.Telemetry;
-using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;

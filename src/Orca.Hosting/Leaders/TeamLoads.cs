@@ -1,5 +1,4 @@
 using Orca.Plans;
-using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.Hosting.Leaders;

@@ -1,6 +1,6 @@
 using Orca.Execution.Http;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Programs;
 

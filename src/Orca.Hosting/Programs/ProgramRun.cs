@@ -6,7 +6,7 @@ using Orca.Hosting.Leaders;
 using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Programs;
 

@@ -6,7 +6,7 @@ using Orca.Hosting.Watchers;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Series;
 

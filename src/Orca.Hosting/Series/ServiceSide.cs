@@ -1,7 +1,7 @@
 using Orca.Analysis.Comparing;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Series;
 

@@ -1,7 +1,7 @@
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Services;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Hosting.Series;
 

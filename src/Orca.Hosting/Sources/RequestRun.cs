@@ -12,7 +12,7 @@ using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Text;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using static Orca.Hosting.Commands.RequestOptions;
 
 namespace Orca.Hosting.Sources;

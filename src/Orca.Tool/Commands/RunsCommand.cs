@@ -3,7 +3,6 @@ using System.Globalization;
 using Orca.Hosting.Commands;
 using Orca.Outputs.Views;
 using Orca.Results.Text;
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.Tool.Output;
 using Orca.Tool.Servers;

@@ -10,7 +10,7 @@ using Orca.Outputs.Files;
 using Orca.Results;
 using Orca.Results.Console;
 using Orca.Results.Files;
-using Orca.Runs;
+using Orca.Swarm;
 using Orca.Tool.Servers;
 
 namespace Orca.Tool.Commands;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Orca.Hosting.Commands;
-using Orca.Runs;
+using Orca.Swarm;
 using Orca.Tool.Servers;
 
 namespace Orca.Tool.Commands;

@@ -6,7 +6,6 @@ using Orca.Hosting.Commands;
 using Orca.Hosting.Connectors;
 using Orca.Outputs.Views;
 using Orca.Results.Text;
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.Tool.Output;
 

@@ -50,7 +50,7 @@ public sealed class PartInputsTests : IDisposable
             ["src/Orca.Runtime/Analysis/Leaks/LeakSearch.cs"] = " leaks",
             ["src/Orca.Runtime/Execution/Logins/Token.cs"] = " dotnet-11 real-apps tokens",
             ["src/Orca.Runtime/Results/Counts/CountJudge.cs"] = " work",
-            ["src/Orca.Runtime/Runs/Leader.cs"] = " doors laws verdicts",
+            ["src/Orca.Runtime/Runs/Leading/Leader.cs"] = " doors laws verdicts",
             ["src/Orca.Tool/Program.cs"] = " doors laws verdicts",
             ["src/Orca.Dashboard/HomeEndpoints.cs"] = " doors dotnet-11 end-to-end examples team",
             ["tests/Orca.Runtime.Tests/Simulation/SimulationTests.cs"] = " laws",

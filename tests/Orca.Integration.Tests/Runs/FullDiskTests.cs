@@ -1,5 +1,4 @@
 using Orca.Results;
-using Orca.Runs;
 using Orca.TestKit;
 
 namespace Orca.Tests.Runs;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.TestKit;
 
 namespace Orca.Tests.Runs;

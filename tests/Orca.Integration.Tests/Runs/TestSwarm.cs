@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Orca.Packages;
-using Orca.Results.Files;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Results.Files;
+using Orca.Runs.Drones;
+using Orca.Runs.Leading;
 using Orca.Runs.Workers;
 using Orca.Runs.Workers.Child;
 using Orca.Swarm;

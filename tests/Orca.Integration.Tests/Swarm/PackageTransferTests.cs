@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Hosting;
 using Orca.Results;
-using Orca.Runs.Transfer;
+using Orca.Runs.Leading;
 using Orca.Swarm.Redis;
 using Orca.TestKit;
 using Orca.TestKit.Servers;

@@ -20,7 +20,7 @@ public sealed class LaterExtensionsTests
     public async Task Run_LoggingElevenInTheDronesProcess_NamesTheOption() =>
         Assert.Contains("11, which the drone's own process doesn't have. Set Orca:Isolation", (await RunAsync(inProcess: true)).Problems[0].What);
 
-    private static async Task<Orca.Runs.RunResult> RunAsync(bool inProcess)
+    private static async Task<Orca.Runs.Leading.RunResult> RunAsync(bool inProcess)
     {
         await MachineFeed.RequireAsync();
         using var shop = new Workshop { UsesMachineFeeds = true };

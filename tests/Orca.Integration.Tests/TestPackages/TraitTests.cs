@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.TestKit;
 using Orca.Tests.Runs;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Orca.Hosting;
-using Orca.Runs;
+using Orca.Swarm;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
 using Orca.Tests.Execution.Http;

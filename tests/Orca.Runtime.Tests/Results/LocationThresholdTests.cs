@@ -1,7 +1,6 @@
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Runs;
 using Orca.Tests.Oracles;
 
 namespace Orca.Tests.Results;

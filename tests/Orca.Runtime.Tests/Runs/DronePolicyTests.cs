@@ -1,6 +1,6 @@
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Swarm;
 
 namespace Orca.Tests.Runs;
 

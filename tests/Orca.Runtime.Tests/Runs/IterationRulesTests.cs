@@ -3,7 +3,7 @@ using System.Text;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.Schedule;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tests.Execution;
 using Orca.Tests.Results;

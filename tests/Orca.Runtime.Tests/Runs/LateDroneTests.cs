@@ -1,4 +1,3 @@
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

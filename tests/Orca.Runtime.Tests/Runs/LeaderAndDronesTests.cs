@@ -1,6 +1,5 @@
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

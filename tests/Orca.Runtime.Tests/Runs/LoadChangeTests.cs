@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Orca.Outputs.Files.Page;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.TestKit;
 using Orca.Tests.Simulation;
 

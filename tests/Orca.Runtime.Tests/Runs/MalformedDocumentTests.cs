@@ -1,5 +1,4 @@
 using System.Text;
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

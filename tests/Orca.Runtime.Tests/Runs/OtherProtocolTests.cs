@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.TestKit;
 using Orca.Tests.Simulation;

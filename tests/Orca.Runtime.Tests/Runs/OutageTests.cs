@@ -1,5 +1,5 @@
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

@@ -2,7 +2,6 @@ using Orca.Measurement;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

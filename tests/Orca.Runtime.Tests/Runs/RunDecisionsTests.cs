@@ -1,7 +1,7 @@
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

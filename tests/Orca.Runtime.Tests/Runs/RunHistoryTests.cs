@@ -1,6 +1,6 @@
 using System.Text;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tests.Simulation;
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Results;
 using Orca.Results.Merging;
 using Orca.Results.Reporting;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tests.Results;
 

@@ -1,6 +1,6 @@
 using Orca.Packages;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.TestKit;
 
 namespace Orca.Tests.Runs;

@@ -1,4 +1,4 @@
-using Orca.Runs;
+using Orca.Swarm;
 
 namespace Orca.Tests.Runs;
 

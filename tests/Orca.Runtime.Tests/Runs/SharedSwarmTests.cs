@@ -1,6 +1,6 @@
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.TestKit;
 using Orca.Tests.Simulation;

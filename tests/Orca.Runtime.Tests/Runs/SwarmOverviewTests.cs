@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Time.Testing;
-using Orca.Runs;
 using Orca.Swarm;
 using Orca.TestKit;
 

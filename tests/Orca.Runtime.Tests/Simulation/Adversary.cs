@@ -1,4 +1,4 @@
-using Orca.Runs;
+using Orca.Runs.Leading;
 
 namespace Orca.Tests.Simulation;
 

@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Runs.Drones;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.TestKit;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Threading.Channels;
 using Orca.Plans;
 using Orca.Plans.Schedule;
-using Orca.Runs;
 using Orca.Runs.Workers;
+using Orca.Swarm;
 
 namespace Orca.Tests.Simulation;
 

@@ -1,6 +1,5 @@
 using Orca.Plans;
 using Orca.Results;
-using Orca.Runs;
 using Orca.Swarm;
 
 namespace Orca.Tests.Simulation;

@@ -1,7 +1,7 @@
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Results;
-using Orca.Runs;
+using Orca.Swarm;
 using Orca.TestKit;
 
 namespace Orca.Tests.Simulation;

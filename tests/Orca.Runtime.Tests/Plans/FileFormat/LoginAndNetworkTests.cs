@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Orca.Plans;
-using Orca.Runs;
+using Orca.Swarm;
 using static Orca.Tests.Plans.PlanTexts;
 
 namespace Orca.Tests.Plans.FileFormat;

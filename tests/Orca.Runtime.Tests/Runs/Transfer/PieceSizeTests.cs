@@ -1,4 +1,3 @@
-using Orca.Runs.Transfer;
 using Orca.Swarm.Redis;
 
 namespace Orca.Tests.Runs.Transfer;

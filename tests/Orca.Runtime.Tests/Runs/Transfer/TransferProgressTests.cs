@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Orca.Runs.Transfer;
+using Orca.Runs.Leading;
 
 namespace Orca.Tests.Runs.Transfer;
 
