@@ -10,6 +10,7 @@ using Orca.Hosting.Telemetry;
 using Orca.Hosting.Watchers;
 using Orca.Isolation;
 using Orca.Plans;
+using Orca.Plans.Schedule;
 using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Console;
@@ -108,7 +109,7 @@ internal sealed class RunLauncher(
                 // The drones started before the plan was known, so that they could warm up.
                 await replaced.CancelAsync().ConfigureAwait(false);
                 await working.ConfigureAwait(false);
-                var locations = LocationRules.PlaceLocally(prepared.Plan, options.Drones);
+                var locations = SlotDeal.PlaceDrones(prepared.Plan, options.Drones);
                 (working, leading) = (StartDrones(locations, ended.Token), leading with { LocalDrones = locations.Length });
                 prepared = prepared with
                 {

@@ -132,6 +132,8 @@ public sealed record RunPlan
         ],
     };
 
+    internal bool AcceptsDroneIn(string? location) => Locations.IsEmpty || Locations.Any(one => one.Name == location);
+
     /// <summary>Keeps the thresholds from which a drone learns which of its failures are counted, and which requests to time.</summary>
     internal RunPlan ForDroneIn(string? location) => this with
     {

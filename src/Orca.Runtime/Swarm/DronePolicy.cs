@@ -23,6 +23,16 @@ internal sealed record DronePolicy(IReadOnlyList<string> AllowedPackages)
     /// <summary>The secrets that it gives out only if <see cref="AllowedTargets"/> says where they can go. Default: none.</summary>
     public IReadOnlyCollection<string> GuardedSecrets { get; init; } = [];
 
+    /// <summary>Returns why a drone in a location declines a plan, or null.</summary>
+    public static Problem? RefuseLocation(RunPlan plan, string? location)
+    {
+        var wanted = string.Join(" or ", plan.Locations.Select(one => $"'{one.Name}'"));
+        return plan.AcceptsDroneIn(location) ? null : new($"The plan needs drones in {wanted}, and this one {SayWhere(location)}.");
+    }
+
+    /// <summary>Says where a drone is, as the end of a sentence that begins with it.</summary>
+    public static string SayWhere(string? location) => location is null ? "has no location" : $"is in '{location}'";
+
     /// <summary>Returns why the drone declines the test of a run, or null.</summary>
     public Problem? Refuse(PackageLock pinned, bool isFromLeader)
     {

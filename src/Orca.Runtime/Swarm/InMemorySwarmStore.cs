@@ -37,7 +37,7 @@ internal sealed class InMemorySwarmStore(TimeProvider clock) : ISwarmStore
                 listener.Signal.Set();
             }
 
-            return new(new StoreReply(VersionOf("run"), VersionOf("leader"), clock.GetUtcNow()));
+            return new(new StoreReply(VersionOf("run"), VersionOf(LeaderHeartbeat.RegisterName), clock.GetUtcNow()));
         }
     }
 

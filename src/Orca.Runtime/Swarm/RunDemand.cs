@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Orca.Plans;
+using Orca.Plans.Schedule;
 
 namespace Orca.Swarm;
 
@@ -41,6 +43,29 @@ internal sealed record RunDemand(
     /// <summary>When its plan ends the load, once the start is known.</summary>
     public DateTimeOffset? Ends { get; init; }
 
+    /// <summary>Describes a run whose leader was alive at a time.</summary>
+    public static RunDemand Of(RunDocument document, RunPlan plan, DateTimeOffset seen)
+    {
+        var isWaiting = document.Phase == RunPhase.Announcing;
+        var roster = document.FirstEntries.Where(entry => entry.State != RosterState.Dropped)
+            .Select(entry => entry.Location ?? "").ToList();
+        var drones = isWaiting ? Math.Max(plan.Quorum.Min, plan.Locations.Length) : roster.Count;
+        var locations = isWaiting ? [.. SlotDeal.PlaceDrones(plan, drones)] : roster;
+        var expires = document.IsOver ? seen : seen + plan.LeaderTimeout;
+        var length = document.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : plan.Duration;
+        return new(document.Run, plan.Name, document.Phase, document.Announced, seen, expires, drones)
+        {
+            Locations = plan.Locations.IsEmpty ? null : locations.CountBy(name => name).ToDictionary(),
+            IsHandedOver = document.IsHandedOver,
+            Team = document.Terms?.Team,
+            IsPrivate = document.Terms is { IsPrivate: true },
+            Ends = document.StartTime + length,
+            Load = document.StartTime is { } start && TargetLoad.NameOf(plan) is { } target
+                ? new(target, start, new[] { start + length, expires }.Min())
+                : null,
+        };
+    }
+
     public bool IsHiddenFrom(RunDemand other) => IsPrivate && (Team is null || Team != other.Team);
 
     public bool Accepts(ListedDrone drone) => drone.Mismatch is null
@@ -65,6 +90,8 @@ internal sealed record RunDemand(
 /// <param name="To">Its end, as far as it's known.</param>
 internal sealed record TargetLoad(string Target, DateTimeOffset From, DateTimeOffset To)
 {
+    public static string? NameOf(RunPlan plan) => plan.Target is { } target ? $"{target.Host}:{target.Port}" : null;
+
     public bool HasOverlapped(TargetLoad other, DateTimeOffset now)
     {
         var both = From > other.From ? From : other.From;

@@ -1,12 +1,14 @@
 using System.Security.Cryptography;
-using Orca.Plans;
-using Orca.Runs.Leading;
 
 namespace Orca.Swarm;
 
-/// <summary>Shows a swarm from outside, and changes or stops its runs.</summary>
+/// <summary>Shows a swarm from outside, and stops its runs.</summary>
 internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
 {
+    public ISwarmStore Store => store;
+
+    public SwarmNames Names => names;
+
     /// <summary>Checks whether the store answers. Returns a problem, or null.</summary>
     public async Task<Problem?> ReachAsync(CancellationToken ct) =>
         (await store.PutAsync(names.Runs, [], [], null, ct)).TryGet(out _, out var problems) ? null : problems[0];
@@ -73,7 +75,7 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
                 && SwarmJson.ReadRun(register).TryGet(out var document, out _)
                 && document.ReadPlan().TryGet(out var plan, out _))
             {
-                runs.Insert(0, RunListing.Describe(document, plan, seen));
+                runs.Insert(0, RunDemand.Of(document, plan, seen));
             }
         }
 
@@ -82,8 +84,8 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
 
     /// <summary>Returns a run's document and its leader's last heartbeat, or null if there was none since a time.</summary>
     public async Task<(Register Run, DateTimeOffset Seen)?> ReadIfLedAsync(string run, DateTimeOffset since, CancellationToken ct) =>
-        await ReadAsync(run, "leader", ct) is { } beat && LeaderView.ReadTime(beat) is { } seen && seen >= since
-        && await ReadAsync(run, "run", ct) is { } document
+        await ReadAsync(run, LeaderHeartbeat.RegisterName, ct) is { } beat && LeaderHeartbeat.ReadTime(beat) is { } seen
+        && seen >= since && await ReadAsync(run, "run", ct) is { } document
             ? (document, seen)
             : null;
 
@@ -114,16 +116,8 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
         return (await store.PutAsync(names.Run(run), [next], [], null, ct)).Problems.FirstOrDefault();
     }
 
-    /// <summary>Asks a run's leader to change the load of a scenario. Returns the change once the leader has announced it.</summary>
-    public async Task<Outcome<LoadChange>> ChangeLoadAsync(string run, string scenario, string load, string by, TimeProvider clock, CancellationToken ct) =>
-        await CheckRunAsync(run, ct) is { } problem ? problem : await new LoadChangeSender(store, names, run, clock).SendAsync(scenario, load, by, ct);
-
-    private async Task<Register?> ReadAsync(string run, string name, CancellationToken ct) =>
-        (await store.ReadAsync(names.Run(run), [name], ct)).TryGet(out var registers, out _) && registers.TryGetValue(name, out var found)
-            ? found
-            : null;
-
-    private async Task<Problem?> CheckRunAsync(string run, CancellationToken ct)
+    /// <summary>Returns a problem unless the swarm has a run that this Orca can still change or stop.</summary>
+    public async Task<Problem?> CheckRunAsync(string run, CancellationToken ct)
     {
         if (!(await GetRunsAsync(ct)).TryGet(out var runs, out var problems))
         {
@@ -148,4 +142,9 @@ internal sealed class SwarmOverview(ISwarmStore store, SwarmNames names)
 
         return null;
     }
+
+    private async Task<Register?> ReadAsync(string run, string name, CancellationToken ct) =>
+        (await store.ReadAsync(names.Run(run), [name], ct)).TryGet(out var registers, out _) && registers.TryGetValue(name, out var found)
+            ? found
+            : null;
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Orca.Hosting.Commands;
 using Orca.Plans;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tool.Output;
 using Orca.Tool.Servers;

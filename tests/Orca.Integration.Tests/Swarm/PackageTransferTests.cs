@@ -193,7 +193,7 @@ public sealed class PackageTransferTests : IAsyncLifetime
     [Trait("Duration", "Long")]
     public async Task Run_PastTheLimit_PointsToAFeed()
     {
-        AddPackages(megabytes: (int)(PackageSender.MostBytes >> 20));
+        AddPackages(megabytes: (int)(PackageChunks.MostBytes >> 20));
 
         var result = await LeadAsync(quorum: 1);
 

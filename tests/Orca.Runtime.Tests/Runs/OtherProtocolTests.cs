@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.TestKit;
 using Orca.Tests.Simulation;

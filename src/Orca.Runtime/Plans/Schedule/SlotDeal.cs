@@ -16,6 +16,15 @@ internal static class SlotDeal
     // The least multiple of 64 in which whole percents are whole slots.
     private const int SlotsForPercents = 1_600;
 
+    /// <summary>Gets the locations for a number of drones, at least one in each.</summary>
+    public static ImmutableArray<string> PlaceDrones(RunPlan plan, int drones) =>
+    [
+        .. (from location in plan.Locations
+            from before in Enumerable.Range(0, drones)
+            orderby GetTurn(location, before)
+            select location.Name).Take(Math.Max(drones, plan.Locations.Length)),
+    ];
+
     /// <summary>Gets the drone of each slot. The list repeats for further slots.</summary>
     /// <param name="plan">The plan.</param>
     /// <param name="drones">The location of each drone. Each location of the plan has a drone, and each drone is in one.</param>

@@ -1,6 +1,5 @@
 using Orca.Plans;
 using Orca.Plans.Schedule;
-using Orca.Runs.Leading;
 using Orca.Runs.Workers;
 using Orca.Swarm;
 
@@ -112,7 +111,7 @@ internal sealed partial class DroneRun(
 
         plan = plan.ForDroneIn(options.Location);
         membership.Plan = plan;
-        return LocationRules.Refuse(plan, options.Location)
+        return DronePolicy.RefuseLocation(plan, options.Location)
             ?? options.Policy.Refuse(plan)
             ?? await worker.PrepareAsync(CreateAssignment(plan), ct);
     }
@@ -332,11 +331,12 @@ internal sealed partial class DroneRun(
 
     private async Task PassReceiptsAsync(ITestWorker worker, CancellationToken ct)
     {
-        var relay = new QueueRelay(options.Store, options.Names.Log(Document.Run));
+        var registers = new QueueRegisters(options.Store, options.Names.Log(Document.Run));
         while (!membership.Plan!.Queues.IsEmpty)
         {
             await Task.Delay(membership.Plan.Interval / 3, options.Clock, ct);
-            await relay.PassAsync(worker, ct);
+            await registers.ReadAsync(QueueRegisters.Receipt, worker.TakeReceipt, ct);
+            await registers.ReadAsync(QueueRegisters.Acknowledgment, worker.TakeReceipt, ct);
         }
     }
 

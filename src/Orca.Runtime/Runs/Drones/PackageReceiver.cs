@@ -1,6 +1,5 @@
 using System.Text;
 using Orca.Packages;
-using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Swarm.Redis;
 
@@ -61,9 +60,9 @@ internal sealed class PackageReceiver(DroneOptions drone, PackageChunks chunks, 
             }
 
             var bytes = Interlocked.Add(ref _bytes, Math.Max(0, piece.Bytes.Length - (piece.Offset == 0 ? sizeof(long) : 0)));
-            if (bytes > PackageSender.MostBytes)
+            if (bytes > PackageChunks.MostBytes)
             {
-                return new Problem($"The packages from the leader have more than {PackageSender.MostBytes >> 20} MiB.")
+                return new Problem($"The packages from the leader have more than {PackageChunks.MostBytes >> 20} MiB.")
                 {
                     Advice = "Put the test on a feed.",
                 };
@@ -107,9 +106,9 @@ internal sealed class PackageReceiver(DroneOptions drone, PackageChunks chunks, 
             if (tries % TriesPerRequest == 0)
             {
                 await drone.Store.PutAsync(_names.Requests, [new(key, 1, "1"u8.ToArray())], [], null, ct);
-                if (tries > 0 && (await drone.Store.ReadAsync(drone.Names.Run(run), ["run", "leader"], ct)).TryGet(out var registers, out _))
+                if (tries > 0 && (await drone.Store.ReadAsync(drone.Names.Run(run), ["run", LeaderHeartbeat.RegisterName], ct)).TryGet(out var registers, out _))
                 {
-                    var latest = registers.GetValueOrDefault("leader").Version;
+                    var latest = registers.GetValueOrDefault(LeaderHeartbeat.RegisterName).Version;
                     (heartbeat, unanswered) = (latest, latest == heartbeat ? unanswered + 1 : 0);
                     if (unanswered >= MostRequestsWithoutLeader || IsClosed(registers))
                     {
@@ -118,7 +117,7 @@ internal sealed class PackageReceiver(DroneOptions drone, PackageChunks chunks, 
                 }
             }
 
-            await Task.Delay(PackageSender.Period, drone.Clock, ct);
+            await Task.Delay(PackageChunks.PollPeriod, drone.Clock, ct);
         }
     }
 

@@ -189,7 +189,7 @@ internal sealed partial class Leader
 
     // No one expects the load of a run that was left long ago to begin now.
     private bool IsStale(RunDocument document) => document.StartTime is null
-        && _clock.Now - (LeaderView.ReadTime(_view.LeaderBeat) ?? document.Announced) > _plan!.LeaderTimeout
+        && _clock.Now - (LeaderHeartbeat.ReadTime(_view.LeaderBeat) ?? document.Announced) > _plan!.LeaderTimeout
         && _clock.Now - document.Announced - _plan.JoinTimeout > (document.Terms?.QueueTimeout ?? TimeSpan.Zero);
 
     // If the store misses this, the next leader takes over a few seconds later, as after a crash.

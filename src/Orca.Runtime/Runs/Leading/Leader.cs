@@ -1,4 +1,3 @@
-using System.Text;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Merging;
@@ -315,8 +314,7 @@ internal sealed partial class Leader
     {
         for (var beat = 1L; ; beat++)
         {
-            var time = Encoding.UTF8.GetBytes($"{_clock.Now.ToUnixTimeMilliseconds()}");
-            await PutAsync([new("leader", RunVersion.Count(_version, beat), time)], [], null, ct);
+            await PutAsync([LeaderHeartbeat.Create(RunVersion.Count(_version, beat), _clock.Now)], [], null, ct);
 
             // Idle drones read the list of runs when they are signaled. A long line would keep them busy with that.
             var isNext = _view.Document is { Phase: RunPhase.Announcing } && _listing.Standing.Place is not { Number: > 1 };

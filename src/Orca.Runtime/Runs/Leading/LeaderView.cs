@@ -66,16 +66,11 @@ internal sealed class LeaderView(LeaderOptions options)
 
     /// <summary>Whether the run's leader has changed anything lately, and hasn't handed the run over.</summary>
     public bool HasLeader => Document is not { IsHandedOver: true }
-        && options.Clock.GetElapsedTime(Math.Max(ChangedAt("run"), ChangedAt("leader"))) <= RunTimings.LeaderLostAfter;
+        && options.Clock.GetElapsedTime(Math.Max(ChangedAt("run"), ChangedAt(LeaderHeartbeat.RegisterName)))
+            <= RunTimings.LeaderLostAfter;
 
     /// <summary>The last heartbeat of the run's leader. Its version is 0 if there is none.</summary>
-    public Register LeaderBeat => _registers.GetValueOrDefault("leader").Register;
-
-    /// <summary>Returns the time of the store's clock in a leader's heartbeat, or null.</summary>
-    public static DateTimeOffset? ReadTime(Register beat) =>
-        long.TryParse(beat.Value.Span, out var time) && time >= 0 && time <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
-            ? DateTimeOffset.FromUnixTimeMilliseconds(time)
-            : null;
+    public Register LeaderBeat => _registers.GetValueOrDefault(LeaderHeartbeat.RegisterName).Register;
 
     /// <summary>Returns whether the store has been away for longer than a time.</summary>
     /// <remarks>One failed read proves little: this process may have stood still, or its machine may have just woken up.</remarks>
@@ -273,7 +268,7 @@ internal sealed class LeaderView(LeaderOptions options)
         }
         else
         {
-            return register.Name is "leader" or RunTerms.RenewalName
+            return register.Name is LeaderHeartbeat.RegisterName or RunTerms.RenewalName
                 || register.Name.StartsWith(MemberRecord.MovePrefix, StringComparison.Ordinal);
         }
 

@@ -76,3 +76,13 @@ internal sealed class LoadChangeSender(ISwarmStore store, SwarmNames names, stri
         return check.Problems.IsEmpty ? default(Outcome<LoadChange>?) : check;
     }
 }
+
+internal static class SwarmLoadChanges
+{
+    /// <summary>Asks the leader of any run to change the load of a scenario. Returns the change once the leader has announced it.</summary>
+    public static async Task<Outcome<LoadChange>> ChangeLoadAsync(
+        this SwarmOverview swarm, string run, string scenario, string load, string by, TimeProvider clock, CancellationToken ct) =>
+        await swarm.CheckRunAsync(run, ct) is { } problem
+            ? problem
+            : await new LoadChangeSender(swarm.Store, swarm.Names, run, clock).SendAsync(scenario, load, by, ct);
+}

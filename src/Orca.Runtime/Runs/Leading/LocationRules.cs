@@ -14,16 +14,8 @@ internal static class LocationRules
     // A share that is further from the plan's gets a warning.
     private const double OnePoint = 0.010001;
 
-    /// <summary>Returns whether a drone in a location can take part.</summary>
-    public static bool Accepts(RunPlan plan, string? location) => plan.Locations.IsEmpty || plan.Locations.Any(one => one.Name == location);
-
     /// <summary>Returns where a member's load stays if it is lost: in its location, or anywhere (null) if the plan has none.</summary>
     public static string? AreaOf(RunPlan plan, RosterEntry entry) => plan.Locations.IsEmpty ? null : entry.Location;
-
-    /// <summary>Returns why a drone in a location declines a plan, or null.</summary>
-    public static Problem? Refuse(RunPlan plan, string? location) => Accepts(plan, location)
-        ? null
-        : new($"The plan needs drones in {List(plan.Locations.Select(one => one.Name))}, and this one {Describe(location)}.");
 
     /// <summary>Lists the locations of the plan that have none of these drones.</summary>
     public static ImmutableArray<string> FindMissing(RunPlan plan, IEnumerable<string?> drones) =>
@@ -32,7 +24,7 @@ internal static class LocationRules
     /// <summary>Returns whether drones in these locations suffice to start.</summary>
     public static bool HasQuorum(RunPlan plan, IEnumerable<string?> drones)
     {
-        var counted = drones.Where(location => Accepts(plan, location)).ToList();
+        var counted = drones.Where(location => plan.AcceptsDroneIn(location)).ToList();
         return counted.Count >= plan.Quorum.Min && FindMissing(plan, counted).IsEmpty;
     }
 
@@ -54,15 +46,6 @@ internal static class LocationRules
               select member.Item;
         return byTurn.Take(plan.Quorum.Max).OrderBy(member => member.Record.Drone, StringComparer.Ordinal);
     }
-
-    /// <summary>Gets the locations for a number of drones in the leader's process, at least one in each.</summary>
-    public static ImmutableArray<string> PlaceLocally(RunPlan plan, int drones) =>
-    [
-        .. (from location in plan.Locations
-            from before in Enumerable.Range(0, drones)
-            orderby SlotDeal.GetTurn(location, before)
-            select location.Name).Take(Math.Max(drones, plan.Locations.Length)),
-    ];
 
     /// <summary>Adds the rounded shares to a run that starts, and a warning for each scenario whose users can't keep the plan's.</summary>
     public static RunDocument AddShares(RunPlan plan, RunDocument document, int slots)
@@ -164,9 +147,6 @@ internal static class LocationRules
 
     /// <summary>Such as <c>location 'eu'</c>, or <c>locations 'eu' and 'asia'</c>.</summary>
     public static string Name(ImmutableArray<string> locations) => $"location{(locations.Length == 1 ? "" : "s")} {List(locations)}";
-
-    /// <summary>Says where a drone is, as the end of a sentence that begins with it.</summary>
-    public static string Describe(string? location) => location is null ? "has no location" : $"is in '{location}'";
 
     private static string Describe(ImmutableArray<LocationShare> shares) =>
         Phrases.List(shares.Select(location => $"{Figures.Percent(location.Share)} in '{location.Name}'"));

@@ -11,12 +11,6 @@ namespace Orca.Runs.Leading;
 /// <remarks>A drone repeats its request until it finds the chunk, so a failed write and a Redis that has lost its data need no other handling.</remarks>
 internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
 {
-    /// <summary>The most bytes that the package files of a run may have together.</summary>
-    public const long MostBytes = 256 << 20;
-
-    /// <summary>How often the leader looks for requests, and a drone for its next chunk.</summary>
-    public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
-
     private const string FeedAdvice = "Put the test on a feed that the drones use, with --push FEED.";
 
     // What must stay free in Redis for the state of all runs.
@@ -30,8 +24,8 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
     public TransferProgress? Progress => _progress;
 
     /// <summary>Returns a problem if the packages of a lock are too large to send.</summary>
-    public Problem? Check(PackageLock pinned) => pinned.Packages.Sum(GetLength) is > MostBytes and var bytes
-        ? new($"{pinned.Root.Id} and its dependencies have {Math.Ceiling(bytes / 1048576.0):0} MiB, and a leader sends at most {MostBytes >> 20} MiB through Redis. The largest is {pinned.Packages.MaxBy(GetLength)!.Id}.")
+    public Problem? Check(PackageLock pinned) => pinned.Packages.Sum(GetLength) is > PackageChunks.MostBytes and var bytes
+        ? new($"{pinned.Root.Id} and its dependencies have {Math.Ceiling(bytes / 1048576.0):0} MiB, and a leader sends at most {PackageChunks.MostBytes >> 20} MiB through Redis. The largest is {pinned.Packages.MaxBy(GetLength)!.Id}.")
         {
             Advice = FeedAdvice,
         }
@@ -68,7 +62,7 @@ internal sealed class PackageSender(PackageChunks chunks, PackageCache cache)
                     progress.Fail(problem);
                 }
 
-                await Task.Delay(Period, leader.Clock, ct);
+                await Task.Delay(PackageChunks.PollPeriod, leader.Clock, ct);
             }
         }
         finally

@@ -50,8 +50,8 @@ internal static class RunDecisions
         var joined = run.Members.Values.Where(member => member.State == MemberState.Joined && member.Silence <= RunTimings.SeenWithin).ToList();
         var declined = run.Members.Values.Where(member => member.Record is { State: MemberState.Declined, MovesTo: null }).ToList();
         var haveAllAnswered = joined.Count + declined.Count >= run.LocalDrones;
-        joined.RemoveAll(member => !LocationRules.Accepts(run.Plan, member.Record.Location));
-        declined.RemoveAll(member => !LocationRules.Accepts(run.Plan, member.Record.Location));
+        joined.RemoveAll(member => !run.Plan.AcceptsDroneIn(member.Record.Location));
+        declined.RemoveAll(member => !run.Plan.AcceptsDroneIn(member.Record.Location));
         if (!LocationRules.HasQuorum(run.Plan, joined.Select(member => member.Record.Location)))
         {
             return haveAllAnswered ? NoQuorum(", and there are no others")

@@ -51,9 +51,9 @@ internal static class RunEvents
             {
                 yield return Create(RunEventKind.Phase, "drone-moved", $"{drone} takes part in run {other} first.", drone);
             }
-            else if (member.State == MemberState.Declined && !LocationRules.Accepts(run.Plan, member.Record.Location))
+            else if (member.State == MemberState.Declined && !run.Plan.AcceptsDroneIn(member.Record.Location))
             {
-                var text = $"{drone} takes no part, because it {LocationRules.Describe(member.Record.Location)}.";
+                var text = $"{drone} takes no part, because it {DronePolicy.SayWhere(member.Record.Location)}.";
                 yield return Create(RunEventKind.Phase, "drone-elsewhere", text, drone);
             }
             else if (member.State == MemberState.Declined)

@@ -23,29 +23,6 @@ internal sealed class RunListing(LeaderOptions options, SwarmClock clock)
     /// <summary>Gets what the line last said about this run.</summary>
     public Standing Standing => _standing;
 
-    /// <summary>Describes a run whose leader was alive at a time.</summary>
-    public static RunDemand Describe(RunDocument document, RunPlan plan, DateTimeOffset seen)
-    {
-        var isWaiting = document.Phase == RunPhase.Announcing;
-        var roster = document.FirstEntries.Where(entry => entry.State != RosterState.Dropped)
-            .Select(entry => entry.Location ?? "").ToList();
-        var drones = isWaiting ? Math.Max(plan.Quorum.Min, plan.Locations.Length) : roster.Count;
-        var locations = isWaiting ? [.. LocationRules.PlaceLocally(plan, drones)] : roster;
-        var expires = document.IsOver ? seen : seen + plan.LeaderTimeout;
-        var length = document.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : plan.Duration;
-        return new(document.Run, plan.Name, document.Phase, document.Announced, seen, expires, drones)
-        {
-            Locations = plan.Locations.IsEmpty ? null : locations.CountBy(name => name).ToDictionary(),
-            IsHandedOver = document.IsHandedOver,
-            Team = document.Terms?.Team,
-            IsPrivate = document.Terms is { IsPrivate: true },
-            Ends = document.StartTime + length,
-            Load = document.StartTime is { } start && NameTarget(plan) is { } target
-                ? new(target, start, new[] { start + length, expires }.Min())
-                : null,
-        };
-    }
-
     /// <summary>Takes what the leader knows now. Returns whether the run document has changed.</summary>
     public bool Update(LeaderView view, RunPlan plan)
     {
@@ -63,7 +40,7 @@ internal sealed class RunListing(LeaderOptions options, SwarmClock clock)
         RunEntry entry = new(options.RunId, plan.Name, document.Leader, document.Phase, document.Announced, clock.Now, document.Verdict)
         {
             Vacancies = vacancies is [] ? null : vacancies,
-            Target = NameTarget(plan),
+            Target = TargetLoad.NameOf(plan),
             StartedBy = document.Terms?.StartedBy,
             Team = document.Terms?.Team,
             Package = document.Lock.Root.Id,
@@ -150,8 +127,6 @@ internal sealed class RunListing(LeaderOptions options, SwarmClock clock)
         }
     }
 
-    private static string? NameTarget(RunPlan plan) => plan.Target is { } target ? $"{target.Host}:{target.Port}" : null;
-
     private static RunEvent DescribeOverlap(RunDemand own, RunDemand other)
     {
         var name = other.IsHiddenFrom(own) ? "Another team's run" : $"Run {other.Run} ({other.Name})";
@@ -160,7 +135,7 @@ internal sealed class RunListing(LeaderOptions options, SwarmClock clock)
     }
 
     private RunDemand Describe(Known known) =>
-        Describe(known.Document, known.Plan, clock.Now) with { Declined = known.Declined.Count > 0 ? known.Declined : null };
+        RunDemand.Of(known.Document, known.Plan, clock.Now) with { Declined = known.Declined.Count > 0 ? known.Declined : null };
 
     private bool IsOld(RunDemand? run) => run is null || clock.Now - run.Expires > (run.Load is null ? TimeSpan.Zero : KeptFor);
 

@@ -13,6 +13,12 @@ internal sealed class PackageChunks(RedisConnection connection)
     /// <summary>The size of a chunk in Redis, where it begins with the length of its file.</summary>
     public const int StoredSize = sizeof(long) + Size;
 
+    /// <summary>The most bytes that the package files of a run may have together.</summary>
+    public const long MostBytes = 256 << 20;
+
+    /// <summary>How often the leader looks for requests, and a drone for its next chunk.</summary>
+    public static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+
     // Keys: the chunk, and its pieces so far. Arguments: their length, the next piece, whether that's the last, and seconds to expiry.
     // APPEND would make Redis reserve twice the memory.
     private const string AddPiece = """
