@@ -27,12 +27,12 @@ internal static class Bench
     {
         await using var worker = factory.Create();
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(0, 1));
-        if (await worker.PrepareAsync(new("bench", "drone", "life", plan, pinned), default) is { } refused)
+        if (await worker.PrepareAsync(new("bench", "drone", "life", new(plan), pinned), default) is { } refused)
         {
             return (0, refused);
         }
 
-        if (await worker.SetUpAsync(new(new DroneInfo(0, 1), share, ImmutableSortedDictionary<string, string>.Empty), default) is { } failed)
+        if (await worker.SetUpAsync(new(new DroneInfo(0, 1), share, Orca.Swarm.SwarmSetUp.None), default) is { } failed)
         {
             return (0, failed);
         }

@@ -40,7 +40,7 @@ internal static class LeaderSide
                 Random = new Random(1),
                 Logger = NullLogger.Instance,
             },
-            new PreparedRun(plan, new() { Root = new("Orca.Bench", "1.0.0"), Packages = [], Hash = new string('0', 64) }, [])).RunAsync(CancellationToken.None);
+            new PreparedRun(new(plan), new() { Root = new("Orca.Bench", "1.0.0"), Packages = [], Hash = new string('0', 64) }, [])).RunAsync(CancellationToken.None);
         if (result.Report is not { } report)
         {
             await Console.Error.WriteLineAsync(string.Join('\n', result.Problems));

@@ -83,9 +83,10 @@ internal sealed class SimulatedDrones(ISwarmStore store, int count, int seconds,
         if (document.StartTime is not { } start)
         {
             var setsUpSwarm = document.SwarmSetUpBy == MemberRecord.NameOf(record.Drone, record.Life);
-            return document.SwarmIsSetUp
+            return document.SwarmSetUp is not null
                 ? record with { State = MemberState.Armed }
-                : record with { State = setsUpSwarm ? MemberState.SwarmSetUp : MemberState.Joined };
+                : setsUpSwarm ? record with { State = MemberState.SwarmSetUp, SwarmSetUp = SwarmSetUp.None }
+                : record with { State = MemberState.Joined };
         }
 
         // Drones spread their snapshots over half an interval, but send the final one at once.

@@ -61,13 +61,13 @@ public abstract class LoadTestContext
     /// <summary>Returns a text that the setup has shared, the same on every drone.</summary>
     /// <param name="name">The value's name. Case doesn't matter.</param>
     /// <exception cref="InvalidOperationException">The run has no such value.</exception>
-    public string FromSetUp(string name) => Parameters[SharedValues.TextPrefix + name] ?? FromSetUp<string>(name);
+    public string FromSetUp(string name) => FromSetUp<string>(name);
 
     /// <summary>Returns a value that the setup has shared. The users of a scenario get the same object, so don't change it.</summary>
     /// <typeparam name="T">The type that was shared.</typeparam>
     /// <param name="name">The value's name. Case doesn't matter.</param>
     /// <exception cref="InvalidOperationException">The run has no such value, or it has another type.</exception>
-    public virtual T FromSetUp<T>(string name) => SharedValues.Read<T>(name, key => Parameters[key]);
+    public abstract T FromSetUp<T>(string name);
 
     /// <summary>Opens a file of the folder <c>data</c> beside the test: next to <c>load.cs</c>, or in the project. The package carries that folder.</summary>
     /// <param name="file">The file's path in that folder, such as <c>users.csv</c>.</param>

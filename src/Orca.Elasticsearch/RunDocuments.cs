@@ -43,7 +43,7 @@ internal sealed class RunDocuments
     private readonly SortedDictionary<string, string> _labels = new(StringComparer.Ordinal);
 
     public RunDocuments(RunStarted started)
-        : this(started.Swarm, started.RunId, started.Plan.Name, started.StartTime, started.Packages, started.Plan.Tags, started.Drones.Select(drone => (drone.Id, (string?)drone.Host))) =>
+        : this(started.Swarm, started.RunId, started.Plan.Name, started.StartTime, started.Packages, started.StoredTags, started.Drones.Select(drone => (drone.Id, (string?)drone.Host))) =>
         _announced = started.Announced;
 
     /// <summary>For a run that ended before its load began.</summary>

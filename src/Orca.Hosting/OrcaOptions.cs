@@ -182,6 +182,9 @@ public sealed class OrcaOptions
     /// <summary>Gets or sets whether a program's setup has failed, so that there is no target to look for.</summary>
     internal bool HasNoTarget { get; set; }
 
+    /// <summary>Gets or sets where the feeds begin, if the tool has started this process for one run of a comparison.</summary>
+    internal Plans.FeedPositions? Rows { get; set; }
+
     internal Runs.Leading.StartPolicy Allowed => new([.. AllowedPackages], new([.. AllowedTargets]));
 
     internal bool Diagnoses => Diagnose || DiagnosesNamed || !CountWork;

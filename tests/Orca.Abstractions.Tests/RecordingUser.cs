@@ -100,6 +100,8 @@ internal sealed class RecordingUser(long id = 0, long iteration = 0, int seed = 
 
         public override string? SwarmState => throw new NotSupportedException();
 
+        public override T FromSetUp<T>(string name) => throw new NotSupportedException();
+
         public override ILogger Logger => throw new NotSupportedException();
 
         public override TimeProvider Clock => throw new NotSupportedException();

@@ -119,7 +119,6 @@ public sealed class GateTests : HostedDashboard
         [
             ("parameters.pin", """{"secret":"other"}"""),
             ("scenarios.sample.parameters.pin", """{"secret":"other"}"""),
-            ("parameters['orca.private:ownTargets']", "*"),
             ("tags.orca-service", "shop"),
             ("http.headers.Authorization", """{"secret":"other"}"""),
             ("http.headers.host", "search.test"),

@@ -24,13 +24,13 @@ public sealed class ReplacedSecretTests
     [InlineData("scenarios.buy.http.headers.x-shop")]
     public void Read_TextInPlaceOfASecret_StaysMaskedForDronesAndLaterLeaders(string path)
     {
-        var announced = PlanFile.Write(Read(path, "tulip"));
+        var announced = Orca.Swarm.EncodedSpec.Of(new(Read(path, "tulip") with { Package = new("Acme.Shop", null) }));
 
-        var plan = Workshop.Good(PlanFile.Read([new("run document", announced)], new()));
+        var plan = Workshop.Good(announced.Decode()).Plan;
 
-        Assert.Contains("tulip", announced);
+        Assert.Contains("tulip", announced.Plan);
         Assert.DoesNotContain("tulip", PlanFile.WriteRedacted(plan));
-        Assert.Equal("a *** b", SecretMask.For(plan, _ => null).Hide("a tulip b"));
+        Assert.Equal("a *** b", SecretMask.For(new(plan), _ => null).Hide("a tulip b"));
     }
 
     [Fact]

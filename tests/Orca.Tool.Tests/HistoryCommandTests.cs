@@ -271,8 +271,8 @@ public sealed class HistoryCommandTests : IDisposable
         (string? Names, string? Contents) Read(string text)
         {
             var run = Workshop.Good(RequestRun.ReadFile(new HttpFile(_folder.Write("a.http", text)), null, []));
-            var parameters = Workshop.Good(run.BuildPlan(new())).Parameters;
-            return (parameters[PlanFingerprint.RequestsParameter].Text, parameters[PlanFingerprint.ContentsParameter].Text);
+            var spec = Workshop.Good(run.BuildSpec(new()));
+            return (spec.Plan.Parameters[PlanFingerprint.RequestsParameter].Text, spec.RequestsHash);
         }
     }
 

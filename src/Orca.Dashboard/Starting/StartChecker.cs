@@ -25,9 +25,9 @@ internal sealed class StartChecker(
         }
 
         ReadLease(form, check);
-        if (form.Parameters.Any(IsReserved))
+        if (form.Parameters.Any(BreaksPath))
         {
-            check.Problems.Add(new("parameters", "A parameter has a name that isn't valid, or that Orca reserves. Choose another one."));
+            check.Problems.Add(new("parameters", "A parameter has a name that isn't valid. Choose another one."));
         }
 
         if (FindUnfitSource(form, check, files) is { } unfit)
@@ -113,8 +113,7 @@ internal sealed class StartChecker(
     }
 
     // The name becomes part of a setting's path, where it could name a secret.
-    private static bool IsReserved(string? parameter) => parameter?.Split('=')[0] is { } name
-        && (name.Contains("']", StringComparison.Ordinal) || name.StartsWith(Redaction.PrivatePrefix, StringComparison.OrdinalIgnoreCase));
+    private static bool BreaksPath(string? parameter) => parameter?.Split('=')[0].Contains("']", StringComparison.Ordinal) == true;
 
     private Note? FindUnfitSource(StartForm form, StartCheck check, List<TestFile> files)
     {

@@ -45,7 +45,7 @@ internal static class RunOptions
 
     public static readonly CommandOption Threshold = new("--threshold", "condition", "Add a threshold, such as \"p99 < 250ms\". Can be repeated.", (options, text) => options.Load.Thresholds.Add(text));
 
-    public static readonly CommandOption Set = new("--set", "path=value", "Any setting of the plan, such as scenarios.browse.load[0].for=10s. Can be repeated.", (options, text) => options.Set[Key(text)] = Rest(text))
+    public static readonly CommandOption Set = new("--set", "path=value", "Any setting of the plan, such as scenarios.browse.load[0].for=10s. Can be repeated.", ApplySetting)
     {
         Check = text => text.IndexOf('=') > 0 ? null : "has no value. Write it as path=value.",
         IsPrivate = true,
@@ -208,6 +208,18 @@ internal static class RunOptions
     // In 'token:c2VjcmV0Cg==', the only equals signs are Base64's padding. As a parameter's name, the token would be shown.
     private static bool IsPaddedCredential(string pair) =>
         Key(pair).Split([':', ' '], 2) is [var name, var rest] && Credentials.IsName(name) && (Rest(pair) == "=" || (Rest(pair).Length == 0 && rest.Length % 4 == 3 && rest.Any(char.IsAsciiDigit)));
+
+    private static void ApplySetting(OrcaOptions options, string text)
+    {
+        if (Key(text) == FeedPositions.Setting)
+        {
+            options.Rows = FeedPositions.Parse(Rest(text));
+        }
+        else
+        {
+            options.Set[Key(text)] = Rest(text);
+        }
+    }
 
     private static string Key(string pair) => pair.Split('=', 2)[0];
 

@@ -106,7 +106,7 @@ internal sealed class OrcaRunner(
         }
 
         // The run reaches only the hosts that the rules have seen.
-        var admitted = gate.HasRules ? prepared with { Plan = TargetRules.Confine(prepared.Plan, answer.OtherTargets) } : prepared;
+        var admitted = gate.HasRules ? prepared with { Spec = prepared.Spec.Confine(answer.OtherTargets) } : prepared;
         var newId = RunLauncher.CreateRunId(clock);
         var key = await ClaimAsync(caller, newId, ct);
         var id = key?.Run ?? newId;

@@ -16,6 +16,7 @@ internal static class RecordedRequest
         var whole = ListTexts(JsonNode.Parse(PlanFile.Write(run.Plan))).ToList();
         var masked = whole.Except(ListTexts(JsonNode.Parse(PlanFile.WriteRedacted(run.Plan)))).ToList();
         var maskedNames = masked.Select(entry => LastName(entry.Path)).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        masked.AddRange(run.Spec.Requests?.Secrets.Select(secret => ("", secret)) ?? []);
         var byIsKept = fields.Where(given => given.Value != "").ToLookup(given => given.Value is { } value && CanKeep(value));
         ImmutableArray<string> missing = [.. byIsKept[false].Where(given => given.Field == "parameters")
             .Select(given => given.Value?.Split('=')[0]).OfType<string>().Where(CanKeep).Distinct()];

@@ -101,7 +101,7 @@ internal sealed class RunLauncher(
 
             prepared = prepared with
             {
-                Plan = Finish(prepared.Plan, order, leading.Sinks),
+                Spec = Finish(prepared.Spec, order, leading.Sinks),
                 LeaderSendsPackages = options.SendPackages && leading.Sender is not null,
             };
             if (connector != shared && !prepared.Plan.Locations.IsEmpty)
@@ -195,12 +195,16 @@ internal sealed class RunLauncher(
     private static Problem? Refuse(RunPlan plan, RunOrder order) =>
         order.Host.Allowed.Refuse(plan) ?? (order.Once ? null : CountLimits.Check(plan, order.Host.CountWork, order.Watch.HasHook));
 
-    private static RunPlan Finish(RunPlan plan, RunOrder order, IEnumerable<IRunSink> sinks)
+    private static RunSpec Finish(RunSpec spec, RunOrder order, IEnumerable<IRunSink> sinks)
     {
-        plan = sinks.OfType<ISeriesSource>().Aggregate(plan, (before, source) => source.Prepare(before));
+        var plan = sinks.OfType<ISeriesSource>().Aggregate(spec.Plan, (before, source) => source.Prepare(before));
         plan = order.IsOfRunner ? plan : RevisionTags.AddTo(plan, Environment.GetEnvironmentVariable);
-        plan = order.Host.Allowed.Targets.AddTo(plan);
-        return order.Once ? TakeOnce(plan) : plan;
+        return spec with
+        {
+            Plan = order.Once ? TakeOnce(plan) : plan,
+            LeaderTargets = order.Host.Allowed.Targets.Patterns,
+            Rows = spec.Rows ?? order.Host.Rows,
+        };
     }
 
     // Fixed iterations end the run as soon as they have finished. There is time to debug them.
@@ -282,7 +286,7 @@ internal interface ITestSource
     IReadOnlyDictionary<string, TestRegistration>? Tests => null;
 
     /// <summary>Points a plan at the address of a baseline. Returns null if that only takes another target.</summary>
-    RunPlan? Retarget(RunPlan plan, Uri address) => null;
+    RunSpec? Retarget(RunSpec spec, Uri address) => null;
 
     /// <summary>Calls <paramref name="run"/> between the setup and the teardown that each start of a service needs.</summary>
     Task<LoadTestResult> AroundAsync(PreparedRun prepared, Func<PreparedRun, Task<LoadTestResult>> run, CancellationToken ct) =>

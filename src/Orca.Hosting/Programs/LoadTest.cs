@@ -405,7 +405,7 @@ public sealed partial class LoadTest
         }
 
         var result = await fixture
-            .RunAsync(run.Plan, (plan, lifecycle) => RunHostAsync(run with { Plan = plan, Lifecycle = lifecycle }), ct)
+            .RunAsync(run.Plan, (shared, lifecycle) => RunHostAsync(run with { Shared = shared, Lifecycle = lifecycle }), ct)
             .ConfigureAwait(false);
         if (result.Problems is [.., { Code: ProblemCode.FailedTearDown } unclean])
         {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Orca.Execution.Http;
 using Orca.Plans;
 using Orca.Runs.Leading;
@@ -15,9 +16,9 @@ internal sealed record ProgramFixture(
     /// <summary>Gets the rules of the run's leader, which apply to the requests of both parts too.</summary>
     public required StartPolicy Allowed { get; init; }
 
-    /// <summary>Runs the setup, then the load on the plan with the values that the setup has shared, and then the teardown.</summary>
+    /// <summary>Runs the setup, then the load with the values that the setup has shared, and then the teardown.</summary>
     public async Task<LoadTestResult> RunAsync(
-        RunPlan plan, Func<RunPlan, ProgramLifecycle, Task<LoadTestResult>> load, CancellationToken ct)
+        RunPlan plan, Func<ImmutableArray<SharedValue>, ProgramLifecycle, Task<LoadTestResult>> load, CancellationToken ct)
     {
         // The leader refuses such a plan, and says why.
         var isAllowed = Allowed.Refuse(plan) is null;
@@ -25,7 +26,7 @@ internal sealed record ProgramFixture(
         using var lifecycle = new ProgramLifecycle(context, isAllowed ? TearDown : null, TimeProvider.System);
         await lifecycle.SetUpAsync(isAllowed ? SetUp : null, Console, ct).ConfigureAwait(false);
         await context.CloseHttpAsync().ConfigureAwait(false);
-        var result = await load(context.Plan, lifecycle).ConfigureAwait(false);
+        var result = await load(context.Shared.All, lifecycle).ConfigureAwait(false);
 
         // After a single load, the leader has done this before its report.
         return await lifecycle.TearDownAsync().ConfigureAwait(false) is { } unclean

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
@@ -15,6 +16,9 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
 {
     public ProgramLifecycle? Lifecycle { get; init; }
 
+    /// <inheritdoc cref="RunSpec.Shared"/>
+    public ImmutableArray<SharedValue> Shared { get; init; } = [];
+
     /// <summary>Gets the program's setup and teardown, if they must wait for a service that Orca starts.</summary>
     public ProgramFixture? Fixture { get; init; }
 
@@ -28,19 +32,27 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
     public async Task<Outcome<PreparedRun>> PrepareAsync(OrcaOptions options, int? drones, TimeProvider clock, CancellationToken ct) => drones is { } local
         ? Finish(Prepare(options.Package ?? GetPackageId(Plan.Name), local))
         : (await new ConfiguredRun(options, clock).PrepareAsync(drones, ct, plan: new("program", PackagePlan)).ConfigureAwait(false)).TryGet(out var prepared, out var problems)
-            ? Finish(prepared with { Culture = CultureInfo.CurrentCulture.Name })
+            ? Finish(prepared with { Spec = prepared.Spec with { Culture = CultureInfo.CurrentCulture.Name } })
             : problems;
 
     public Task<LoadTestResult> AroundAsync(PreparedRun prepared, Func<PreparedRun, Task<LoadTestResult>> run, CancellationToken ct) =>
         Fixture!.RunAsync(
             prepared.Plan,
-            (plan, lifecycle) => run(prepared with { Plan = plan, Stop = lifecycle.Stop, TearDown = lifecycle.TearDownAsync }),
+            (shared, lifecycle) => run(prepared with
+            {
+                Spec = prepared.Spec with { Shared = shared },
+                Stop = lifecycle.Stop,
+                TearDown = lifecycle.TearDownAsync,
+            }),
             ct);
 
     private PreparedRun Finish(PreparedRun prepared) => prepared with
     {
+        Spec = prepared.Spec with { Shared = Shared },
         Plan = prepared.Plan with
         {
+            ReplacedSecrets = [.. Plan.ReplacedSecrets.Union(prepared.Plan.ReplacedSecrets)],
+            LeavesOutScenarios = Plan.LeavesOutScenarios || prepared.Plan.LeavesOutScenarios,
             Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)],
             IgnoredInput = Plan.IgnoredInput,
             HasGivenTarget = Plan.HasGivenTarget,
@@ -54,8 +66,9 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
     private PreparedRun Prepare(string package, int drones)
     {
         var root = new PackageVersion(package, "1.0.0");
+        var seed = Plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue);
         return new(
-            Plan with { Package = new(root.Id, root.Version), Seed = Plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue), Quorum = Quorum.Exactly(drones) },
+            new(Plan with { Package = new(root.Id, root.Version), Seed = seed, Quorum = Quorum.Exactly(drones) }),
             new() { Root = root, Packages = [new(root.Id, root.Version, "", [], [])], Hash = "" },
             []);
     }

@@ -11,9 +11,7 @@ namespace Orca;
 /// </summary>
 public sealed class SetUpContext
 {
-    private readonly Lock _lock = new();
     private readonly Func<string, string?> _findSecret;
-    private readonly IConfigurationRoot _withShared;
     private SetUpClient? _client;
 
     internal SetUpContext(RunPlan plan, Func<string, string?> findSecret)
@@ -22,7 +20,6 @@ public sealed class SetUpContext
         var values = plan.Parameters.ToDictionary(
             pair => pair.Key, pair => pair.Value.Secret is { } name ? findSecret(name) : pair.Value.Text);
         Parameters = new ConfigurationBuilder().AddInMemoryCollection(values).Build();
-        _withShared = new ConfigurationBuilder().AddInMemoryCollection(values).Build();
     }
 
     /// <summary>Gets the address of the system under load, also if <c>--target</c> sets it, or <see langword="null"/>.</summary>
@@ -40,10 +37,13 @@ public sealed class SetUpContext
     /// <summary>Gets the hosts that <see cref="Http"/> may reach.</summary>
     internal TargetRules Targets { get; init; } = TargetRules.Any;
 
-    /// <summary>Gets the plan with the values that were shared so far.</summary>
-    internal RunPlan Plan { get; private set; }
+    internal RunPlan Plan { get; }
 
-    internal SecretMask Mask => SecretMask.For(Plan, _findSecret);
+    internal SharedValues Shared { get; } = new();
+
+    internal SecretMask Mask => SecretMask.For(Spec, _findSecret);
+
+    private RunSpec Spec => new(Plan) { Shared = Shared.All, LeaderTargets = Targets.Patterns };
 
     /// <summary>
     /// Gives all users a text, which they get from <see cref="LoadTestContext.FromSetUp(string)"/>. It is masked like a secret.
@@ -54,21 +54,11 @@ public sealed class SetUpContext
     public void Share(string name, string value) => Share<string>(name, value);
 
     /// <inheritdoc cref="LoadTestContext.Share" path="/*[not(self::remarks)]"/>
-    public void Share<T>(string name, T value)
-    {
-        lock (_lock)
-        {
-            Plan = SetUpValues.With(Plan, name, value);
-            foreach (var (key, shared) in Plan.Parameters.Where(pair => SetUpValues.IsKey(pair.Key)))
-            {
-                _withShared[key] = shared.Text;
-            }
-        }
-    }
+    public void Share<T>(string name, T value) => Shared.Add(SharedValue.Of(name, value));
 
     /// <summary>Returns a value that the setup has shared, for example to delete in the teardown what it has created.</summary>
     /// <inheritdoc cref="LoadTestContext.FromSetUp{T}" path="/*[not(self::summary)]"/>
-    public T FromSetUp<T>(string name) => SharedValues.Read<T>(name, key => Plan.Parameters.GetValueOrDefault(key)?.Text);
+    public T FromSetUp<T>(string name) => Shared.Read<T>(name);
 
     /// <inheritdoc cref="SetUpClient.CloseAsync"/>
     internal Task CloseHttpAsync() => _client?.CloseAsync() ?? Task.CompletedTask;
@@ -80,8 +70,10 @@ public sealed class SetUpContext
         return new()
         {
             RunId = "setup",
-            Plan = Targets.AddTo(Plan),
-            Tests = [new(scenario, new LambdaTest((_, _) => default), _withShared, NullLogger.Instance) { HttpSetUp = HttpSetUp }],
+            Plan = Plan,
+            Shared = Shared,
+            Targets = TargetRules.Any.Within(Spec),
+            Tests = [new(scenario, new LambdaTest((_, _) => default), Parameters, NullLogger.Instance) { HttpSetUp = HttpSetUp }],
             Drone = new(0, 1),
             Recorder = new(precision: 1, [scenario.Name]),
             Mask = Mask,

@@ -16,8 +16,9 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
 
     private static readonly TimeSpan DefaultLength = TimeSpan.FromSeconds(5);
 
-    public async Task<LoadTestResult> RunAsync(RunPlan plan, ITestSource? tests, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output)
+    public async Task<LoadTestResult> RunAsync(RunSpec spec, ITestSource? tests, Func<RunSpec, string, Task<LoadTestResult>> run, SeriesOutput output)
     {
+        var plan = spec.Plan;
         if (!CreateSearch().TryGet(out var search, out var problems) || !TrialRules.Create(plan, Scenario, Until).TryGet(out var rules, out problems)
             || !output.CreateFolder(plan.Name, "find").TryGet(out var folder, out problems))
         {
@@ -32,7 +33,7 @@ internal sealed record CapacitySeries(string? Until, string? Scenario, decimal? 
         while (trials.Search.Next is { } trial)
         {
             var title = $"{trial.Kind.ToString().ToLowerInvariant(),-7} {Show(trial.Rate),9} ";
-            var running = run(trials.CreatePlan(trial), Path.Combine(folder, "trials"));
+            var running = run(spec with { Plan = trials.CreatePlan(trial), Rows = trials.Rows }, Path.Combine(folder, "trials"));
             var result = await output.WatchAsync(title, left, running).ConfigureAwait(false);
             if (result.Report is not { Verdict: not Verdict.Aborted } report)
             {

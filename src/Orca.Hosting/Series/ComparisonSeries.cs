@@ -41,16 +41,17 @@ internal sealed record ComparisonSeries(string Baseline, int Rounds, Tolerance T
 
     public static bool IsAddress(string text) => text.Contains("://", StringComparison.Ordinal) && Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Host.Length > 0;
 
-    public Task<LoadTestResult> RunAsync(RunPlan plan, ITestSource? tests, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output)
+    public Task<LoadTestResult> RunAsync(RunSpec spec, ITestSource? tests, Func<RunSpec, string, Task<LoadTestResult>> run, SeriesOutput output)
     {
+        var plan = spec.Plan;
         if (plan.Target is null)
         {
             return Task.FromResult(new LoadTestResult(ExitCode.BadInput, null, [new("The plan has no target to compare with the baseline.") { Advice = "Add --target with the address of the new build." }]));
         }
 
-        var other = tests?.Retarget(plan, new(Baseline)) ?? plan with { Target = new(Baseline) };
+        var other = tests?.Retarget(spec, new(Baseline)) ?? spec with { Plan = plan with { Target = new(Baseline) } };
         output.WriteLine(Redaction.HideCredentials($"Comparing {plan.Target} with the baseline {Baseline}"));
-        return RunAsync(plan.Name, plan.Duration, new(new UrlSide(other, run), new UrlSide(plan, run)), output);
+        return RunAsync(plan.Name, plan.Duration, new(new UrlSide(other, run), new UrlSide(spec, run)), output);
     }
 
     /// <summary>Runs all rounds. The first run is expected to take some time, and each later one as long as the last.</summary>

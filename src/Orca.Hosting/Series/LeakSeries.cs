@@ -13,6 +13,6 @@ internal sealed record LeakSeries(long? Iterations, int? Users) : IRunSeries
     public IServiceProvider? Services { get; init; }
 
     public Task<LoadTestResult> RunAsync(
-        RunPlan plan, ITestSource? tests, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output) =>
-        ActivatorUtilities.CreateInstance<LeakTest>(Services!, this, plan, output).RunAsync(run);
+        RunSpec spec, ITestSource? tests, Func<RunSpec, string, Task<LoadTestResult>> run, SeriesOutput output) =>
+        ActivatorUtilities.CreateInstance<LeakTest>(Services!, this, spec, output).RunAsync(run);
 }

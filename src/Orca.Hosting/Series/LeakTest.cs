@@ -11,7 +11,7 @@ namespace Orca.Hosting.Series;
 /// <summary>Runs the rounds of one test for leaks, and has the service's heap weighed after each.</summary>
 internal sealed class LeakTest(
     LeakSeries series,
-    RunPlan plan,
+    RunSpec spec,
     SeriesOutput output,
     IOptions<OrcaOptions> configured,
     DiagnosticsPackage diagnostics,
@@ -19,25 +19,25 @@ internal sealed class LeakTest(
     OrcaRun whole,
     TimeProvider clock)
 {
-    private readonly LeakLoad _load = new(plan, series.Iterations, series.Users);
+    private readonly LeakLoad _load = new(spec.Plan, series.Iterations, series.Users);
     private readonly LeakSearch _search = new(isTimed: series.Iterations is null);
     private readonly long _began = clock.GetTimestamp();
     private readonly List<HeapReading> _underLoad = [];
-    private LeakReport _report = new() { Name = plan.Name };
+    private LeakReport _report = new() { Name = spec.Plan.Name };
     private HeapReading[] _heaps = [];
     private int? _stopped;
 
     private LeakWording Wording => new(_search, _load);
 
-    public async Task<LoadTestResult> RunAsync(Func<RunPlan, string, Task<LoadTestResult>> run)
+    public async Task<LoadTestResult> RunAsync(Func<RunSpec, string, Task<LoadTestResult>> run)
     {
         if (!configured.Value.FindsLeaks)
         {
             // A program's setup has failed, and a run reports that.
-            return await run(plan, configured.Value.Out).ConfigureAwait(false);
+            return await run(spec, configured.Value.Out).ConfigureAwait(false);
         }
 
-        var opened = await diagnostics.OpenHeapsAsync(configured.Value, plan, swarm, whole.Stopping).ConfigureAwait(false);
+        var opened = await diagnostics.OpenHeapsAsync(configured.Value, spec.Plan, swarm, whole.Stopping).ConfigureAwait(false);
         if (!opened.TryGet(out var probe, out var problems))
         {
             return new(ExitCode.BadInput, null, problems);
@@ -50,7 +50,7 @@ internal sealed class LeakTest(
             return new(ExitCode.BadInput, null, [new(obstacle)]);
         }
 
-        if (!output.CreateFolder(plan.Name, "leaks").TryGet(out var folder, out problems))
+        if (!output.CreateFolder(spec.Plan.Name, "leaks").TryGet(out var folder, out problems))
         {
             return new(ExitCode.BadInput, null, problems);
         }
@@ -68,7 +68,7 @@ internal sealed class LeakTest(
     }
 
     /// <summary>Returns what ended the test early, or null.</summary>
-    private async Task<string?> RunRoundsAsync(IHeapProbe probe, Func<RunPlan, Task<LoadTestResult>> run)
+    private async Task<string?> RunRoundsAsync(IHeapProbe probe, Func<RunSpec, Task<LoadTestResult>> run)
     {
         output.WriteLine($"Looking for leaks in {string.Join(", ", _report.Services)}. Each round ends with forced garbage collections.");
         try
@@ -97,7 +97,7 @@ internal sealed class LeakTest(
         }
     }
 
-    private async Task<string?> RunRoundAsync(LeakRoundKind kind, IHeapProbe probe, Func<RunPlan, Task<LoadTestResult>> run)
+    private async Task<string?> RunRoundAsync(LeakRoundKind kind, IHeapProbe probe, Func<RunSpec, Task<LoadTestResult>> run)
     {
         if (kind == LeakRoundKind.AfterRest)
         {
@@ -106,7 +106,7 @@ internal sealed class LeakTest(
         }
 
         var (title, planned, before) = ($"{LeakAnswer.Name(kind),-10}", _load.CreatePlan(kind), _heaps);
-        var result = await output.WatchAsync(title, default, run(planned)).ConfigureAwait(false);
+        var result = await output.WatchAsync(title, default, run(spec with { Plan = planned, Rows = _load.Rows })).ConfigureAwait(false);
         whole.Stopping.ThrowIfCancellationRequested();
         if (result.Report is not { Verdict: not Verdict.Aborted } report)
         {

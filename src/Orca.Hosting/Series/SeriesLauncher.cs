@@ -135,14 +135,14 @@ internal sealed class SeriesLauncher(
     /// <summary>Makes the one run, or all runs of the series, on a target that keeps running.</summary>
     private Task<LoadTestResult> RunAllAsync(PreparedRun prepared)
     {
-        return series?.RunAsync(prepared.Plan, tests, RunNextAsync, _output)
+        return series?.RunAsync(prepared.Spec, tests, RunNextAsync, _output)
             ?? launcher.RunAsync(whole, new(_options, new PreparedSource(prepared, tests?.Tests)), sinks);
 
-        async Task<LoadTestResult> RunNextAsync(RunPlan plan, string folder)
+        async Task<LoadTestResult> RunNextAsync(RunSpec spec, string folder)
         {
             // With the same seed, later runs would repeat the keys that the target has stored or cached.
             // A program tears down once, after all runs.
-            var next = prepared with { Plan = plan with { Seed = plan.Seed ^ _started++ }, TearDown = null };
+            var next = prepared with { Spec = spec, Plan = spec.Plan with { Seed = spec.Plan.Seed ^ _started++ }, TearDown = null };
             var result = await RunOneAsync(next, folder).ConfigureAwait(false);
             return prepared.FindServiceExit?.Invoke() is { } exit ? new(ExitCode.Failed, null, [exit]) : result;
         }
@@ -180,9 +180,9 @@ internal sealed class SeriesLauncher(
 internal interface IRunSeries
 {
     /// <summary>Makes the runs, and shows the answer.</summary>
-    /// <param name="plan">The plan to vary.</param>
+    /// <param name="spec">The run to vary.</param>
     /// <param name="tests">The source of the plan, or null for a package.</param>
-    /// <param name="run">Runs a plan, and stores its report below a folder.</param>
+    /// <param name="run">Makes a run, and stores its report below a folder.</param>
     /// <param name="output">Shows the progress and the answer.</param>
-    Task<LoadTestResult> RunAsync(RunPlan plan, ITestSource? tests, Func<RunPlan, string, Task<LoadTestResult>> run, SeriesOutput output);
+    Task<LoadTestResult> RunAsync(RunSpec spec, ITestSource? tests, Func<RunSpec, string, Task<LoadTestResult>> run, SeriesOutput output);
 }

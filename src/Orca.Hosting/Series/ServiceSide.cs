@@ -21,8 +21,9 @@ internal sealed class ServiceSide(ServiceTarget target, PreparedRun prepared, Fu
     public override Task<LoadTestResult> RunAsync(Turn turn, string folder)
     {
         // A database that nothing resets still has the unique rows of earlier runs.
-        var plan = (target.Settings.Prepare is null ? turn.Rows : FeedPositions.Start).AddTo(prepared.Plan);
-        return target.RunAsync(prepared with { Plan = plan with { Seed = plan.Seed ^ (turn.Round - 1) } }, async (ready, service, ct) =>
+        var rows = target.Settings.Prepare is null ? turn.Rows : FeedPositions.Start;
+        var spec = prepared.Spec with { Plan = prepared.Plan with { Seed = prepared.Plan.Seed ^ (turn.Round - 1) }, Rows = rows };
+        return target.RunAsync(prepared with { Spec = spec }, async (ready, service, ct) =>
         {
             var result = await run(ready, folder).ConfigureAwait(false);
             if (Coverage is not null && service.FindExit() is null)

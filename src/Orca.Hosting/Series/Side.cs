@@ -21,9 +21,9 @@ internal abstract class Side
 }
 
 /// <summary>A target that is already running.</summary>
-internal sealed class UrlSide(RunPlan plan, Func<RunPlan, string, Task<LoadTestResult>> run) : Side
+internal sealed class UrlSide(RunSpec spec, Func<RunSpec, string, Task<LoadTestResult>> run) : Side
 {
-    public override Task<LoadTestResult> RunAsync(Turn turn, string folder) => run(turn.Rows.AddTo(plan), folder);
+    public override Task<LoadTestResult> RunAsync(Turn turn, string folder) => run(spec with { Rows = turn.Rows }, folder);
 }
 
 /// <summary>Both sides of a comparison, with the difference of their files if git knows it.</summary>

@@ -112,19 +112,21 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
     }
 
     /// <summary>The baseline of a URL can be a whole URL too. Its request keeps the name of the other, so that they are compared.</summary>
-    public RunPlan? Retarget(RunPlan plan, Uri address)
+    public RunSpec? Retarget(RunSpec spec, Uri address)
     {
-        if (!IsUrl || address.PathAndQuery == "/" || plan.Target!.AbsolutePath != "/")
+        if (!IsUrl || address.PathAndQuery == "/" || spec.Plan.Target!.AbsolutePath != "/")
         {
             return null;
         }
 
-        var request = Write([List.Requests[0] with { Url = [new(PartKind.Text, address.PathAndQuery)] }]);
-        var others = plan.Parameters.RemoveRange(Write([.. List.Requests]).Select(parameter => parameter.Key));
-        return plan with { Target = new(address, "/"), Parameters = others.SetItems(request.Select(parameter => KeyValuePair.Create(parameter.Key, new ParameterValue(parameter.Value)))) };
+        var request = RequestCodec.Encode([List.Requests[0] with { Url = [new(PartKind.Text, address.PathAndQuery)] }]);
+        return spec with { Plan = spec.Plan with { Target = new(address, "/") }, Requests = request };
     }
 
-    public Outcome<RunPlan> BuildPlan(OrcaOptions options, int? drones = null)
+    public Outcome<RunPlan> BuildPlan(OrcaOptions options) =>
+        BuildSpec(options).TryGet(out var spec, out var problems) ? spec.Plan : problems;
+
+    public Outcome<RunSpec> BuildSpec(OrcaOptions options, int? drones = null)
     {
         var builder = new RunPlanBuilder(Redaction.ForDisplay(Name)).Quorum(drones ?? 1).Scenario(Scenario, Load.Rate(10).For(seconds: 10));
 
@@ -144,20 +146,9 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             builder.Parameter(TlsFiles.PasswordParameter, password);
         }
 
-        // The name of an endpoint has only pieces of an address, so each piece of a private one is masked.
-        var pieces = List.Requests.SelectMany(request => request.Url).SelectMany(part => part.Fallback ?? [part])
-            .Where(part => part.Secret is not null).SelectMany(part => part.Text.Split('/', '?', '&', '=').Append(part.Text.Split('?')[0]))
-            .Where(piece => piece.Length is > 0 and <= PlanLimits.MaxTextLength).Distinct().Take(PlanLimits.MaxParameters / 8);
-        List<(string Key, string Value)> parameters =
-        [
-            .. Write([.. List.Requests]),
-            .. SourceParameters.Write(IsUrl ? TestKind.Url : TestKind.HttpFile, List.Titles),
-            .. pieces.Select((piece, i) => ($"{Redaction.PrivatePrefix}{i}-path-secret", piece)),
-        ];
-        parameters.Add((PlanFingerprint.RequestsParameter, PlanFingerprint.Hash(List.Requests.Select(request => request.Name))));
-        parameters.Add((PlanFingerprint.ContentsParameter, RequestsHash.Of(List.Requests)));
-        parameters.ForEach(parameter => builder.Parameter(parameter.Key, parameter.Value));
-        if (parameters.Sum(parameter => parameter.Value.Length) > PlanLimits.MaxLayerLength - PlanLimits.MaxTextLength * 4)
+        builder.Parameter(PlanFingerprint.RequestsParameter, PlanFingerprint.Hash(List.Requests.Select(request => request.Name)));
+        var requests = RequestCodec.Encode([.. List.Requests], List.Columns);
+        if (requests.Json.Length > RequestSet.MaxLength)
         {
             return new Problem(RequestFiles.TooLarge);
         }
@@ -173,11 +164,16 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             plan = plan with { Scenarios = [only with { Http = only.Http with { Expect = only.Http.Expect.Add(StatusSet.GraphQl) } }] };
         }
 
-        return FindProblem(plan) is { } problem ? problem : plan with { Package = new(BuiltInPackage.Id, OrcaVersion.Number) };
+        plan = plan with
+        {
+            Package = new(BuiltInPackage.Id, OrcaVersion.Number),
+            Kind = IsUrl ? TestKind.Url : TestKind.HttpFile,
+            Titles = [.. List.Titles],
+        };
+        return FindProblem(plan) is { } problem
+            ? problem
+            : new RunSpec(plan) { Requests = requests, RequestsHash = RequestsHash.Of(List.Requests) };
     }
-
-    private IEnumerable<(string Key, string Value)> Write(RequestTemplate[] requests) =>
-        RequestParameters.Write(requests, List.Columns);
 
     private Problem? FindProblem(RunPlan plan) => plan.Scenarios[0].Http switch
     {
@@ -207,12 +203,13 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
             };
         }
 
-        if (!BuildPlan(options, drones).TryGet(out var plan, out var problems))
+        if (!BuildSpec(options, drones).TryGet(out var spec, out var problems))
         {
             return problems;
         }
 
         // Only the program that 'orca new' writes could give each user an account.
+        var plan = spec.Plan;
         if (plan.Scenarios[0].Http.Auth is { Scheme: <= AuthScheme.Negotiate and not AuthScheme.None, User: null, Accounts: null })
         {
             return new Problem("The login has no account.") { Advice = "Add --account name:password." };
@@ -220,7 +217,7 @@ internal sealed partial record RequestRun(string Name, RequestList List, bool Is
 
         var seed = plan.Seed ?? RandomNumberGenerator.GetInt32(int.MaxValue);
         plan = options.Service is null ? plan : WarnOfOtherServers(plan);
-        return new PreparedRun(plan with { Seed = seed }, BuiltInPackage.CreateLock(), [.. WarnOfNamesakes(plan)]);
+        return new PreparedRun(spec with { Plan = plan with { Seed = seed } }, BuiltInPackage.CreateLock(), [.. WarnOfNamesakes(plan)]);
     }
 
     // A server on this machine may be an old instance of the service, or the address that the user wanted to replace.

@@ -57,9 +57,10 @@ internal static class PlanFile
             Warnings = warnings.Find(plan, chosen),
             IgnoredInput = Join(" ", layers.Select(layer => layer.Warning).OfType<string>()),
             HasGivenTarget = hasGivenTarget,
+            ReplacedSecrets = secrets.FindReplacements(plan),
             Environments = Join(", ", layers.Where(layer => layer.IsEnvironment).Select(layer => Path.GetFileName(layer.Name))),
         };
-        return ScenarioChoice.Keep(secrets.MarkReplacements(plan), chosen);
+        return ScenarioChoice.Keep(plan, chosen);
     }
 
     private static string? Join(string separator, IEnumerable<string> texts) =>

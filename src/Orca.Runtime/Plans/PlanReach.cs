@@ -1,5 +1,3 @@
-using Orca.Plans.FileFormat;
-
 namespace Orca.Plans;
 
 /// <summary>Lists what a plan reaches besides its target: secrets and files of the drones, and routes to other servers.</summary>
@@ -16,17 +14,11 @@ internal static class PlanReach
             : null;
 
     public static IEnumerable<(string Name, string? Value)> Of(RunPlan plan) =>
-        plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters)).SelectMany(pair => Of(pair.Key, pair.Value))
+        plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters))
+            .Select(pair => (Name: $"a secret in the parameter '{pair.Key}'", Value: pair.Value.Secret))
             .Concat(plan.Scenarios.SelectMany(scenario => Of(scenario.Http)))
             .Append((Name: $"the tag {RunPlan.ServiceTag}", Value: plan.Tags.GetValueOrDefault(RunPlan.ServiceTag)))
             .Where(reach => reach.Value is not null);
-
-    private static IEnumerable<(string Name, string? Value)> Of(string parameter, ParameterValue value)
-    {
-        var isOfOrca = parameter.StartsWith(Redaction.PrivatePrefix, StringComparison.OrdinalIgnoreCase)
-            && !parameter.StartsWith(DeclaredSecrets.Prefix, StringComparison.Ordinal) && parameter != ScenarioChoice.LeftOutKey;
-        return [($"a secret in the parameter '{parameter}'", value.Secret), ($"the parameter '{parameter}'", isOfOrca ? value.Text : null)];
-    }
 
     private static IEnumerable<(string Name, string? Value)> Of(HttpSettings http) =>
     [

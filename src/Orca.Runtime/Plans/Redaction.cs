@@ -1,15 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
-using Orca.Plans.FileFormat;
 
 namespace Orca.Plans;
 
 /// <summary>Hides credentials in plans and rejected input: <c>https://user:password@host</c> becomes <c>https://***@host</c>.</summary>
 internal static class Redaction
 {
-    /// <summary>How the names of parameters begin that only drones may see.</summary>
-    public const string PrivatePrefix = "orca.private:";
-
     private const int MaxDisplayLength = 60;
 
     public static string HideCredentials(string text) => Credentials.Hide(text);
@@ -34,10 +30,11 @@ internal static class Redaction
     }
 
     /// <summary>Hides credentials in the target, headers, proxy, parameters, tags, and link of a plan.</summary>
-    public static RunPlan HideCredentials(RunPlan plan) => HideCredentials(plan, [.. DeclaredSecrets.FindReplacements(plan)]);
+    public static RunPlan HideCredentials(RunPlan plan) => HideCredentials(plan, [.. plan.ReplacedSecrets]);
 
     private static RunPlan HideCredentials(RunPlan plan, string[] secrets) => plan with
     {
+        ReplacedSecrets = [],
         Target = plan.Target is null ? null : HideCredentials(plan.Target),
         Parameters = HideCredentials(plan.Parameters, secrets),
         Traces = plan.Traces is { Link: { } link } ? plan.Traces with { Link = HideNamed(link) } : plan.Traces,
@@ -81,12 +78,8 @@ internal static class Redaction
 
     private static ImmutableSortedDictionary<string, ParameterValue> HideCredentials(
         ImmutableSortedDictionary<string, ParameterValue> parameters, string[] secrets) =>
-        parameters.Where(IsShown).ToImmutableSortedDictionary(
+        parameters.ToImmutableSortedDictionary(
             pair => pair.Key,
             pair => pair.Value.Text is null ? pair.Value : pair.Value with { Text = HideCredentials(pair.Key, pair.Value.Text, secrets) },
             parameters.KeyComparer);
-
-    // A host's rules must see the name of each secret.
-    private static bool IsShown(KeyValuePair<string, ParameterValue> parameter) =>
-        parameter.Value.Secret is not null || !parameter.Key.StartsWith(PrivatePrefix, StringComparison.Ordinal);
 }

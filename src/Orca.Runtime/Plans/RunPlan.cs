@@ -82,7 +82,16 @@ public sealed record RunPlan
     /// <summary>Gets whether each scenario has a single iteration, as with <c>--once</c>.</summary>
     internal bool IsOnce => Scenarios.All(scenario => scenario.Load is [IterationsStage(1, _, _)]);
 
-    internal TestKind Kind => SourceParameters.KindOf(this);
+    internal TestKind Kind { get; init; }
+
+    /// <summary>Gets the titles that the user gave to the requests of a .http file.</summary>
+    internal ImmutableArray<string> Titles { get; init; } = [];
+
+    /// <summary>Gets the texts that stand where an earlier layer or the package names a secret. They are masked like it.</summary>
+    internal ImmutableArray<string> ReplacedSecrets { get; init; } = [];
+
+    /// <summary>Gets whether <c>--scenario</c> has left some scenarios out.</summary>
+    internal bool LeavesOutScenarios { get; init; }
 
     /// <summary>Gets the thresholds that <c>--once</c> took out of the plan, or null without that option.</summary>
     internal ImmutableArray<Threshold>? ThresholdsBeforeOnce { get; init; }

@@ -3,11 +3,9 @@ namespace Orca.Plans;
 /// <summary>Reduces a plan to some of its scenarios.</summary>
 internal static class ScenarioChoice
 {
-    public const string LeftOutKey = Redaction.PrivatePrefix + "scenariosLeftOut";
-
     /// <summary>Returns whether a threshold on all scenarios may be about some that the run leaves out.</summary>
     public static bool MayBeOfOthers(Threshold threshold, RunPlan plan) =>
-        threshold.Scenario == LoadChange.AllScenarios && plan.Parameters.ContainsKey(LeftOutKey);
+        threshold.Scenario == LoadChange.AllScenarios && plan.LeavesOutScenarios;
 
     /// <summary>Leaves out the other scenarios, their thresholds, and the wait for them. Without names, the plan stays as it is.</summary>
     public static Outcome<RunPlan> Keep(RunPlan plan, string[] names)
@@ -33,7 +31,7 @@ internal static class ScenarioChoice
             Warnings = others.Length == 0 ? plan.Warnings : plan.Warnings.Add($"With --scenario, this run doesn't check {others}."),
             Scenarios = [.. kept.Select(scenario => scenario with { StartAfter = Advance(scenario.StartAfter) })],
             Thresholds = [.. thresholds.Select(threshold => threshold with { After = Advance(threshold.After) })],
-            Parameters = kept.Length < known.Length ? plan.Parameters.SetItem(LeftOutKey, new("true")) : plan.Parameters,
+            LeavesOutScenarios = kept.Length < known.Length,
             WarmUp = Advance(plan.WarmUp),
         };
         return plan.WarmUp < plan.Duration

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Orca.Plans.FileFormat;
 
 namespace Orca.Plans;
 
@@ -29,21 +28,23 @@ internal sealed partial class SecretMask
     /// <summary>Gets a mask that knows no values.</summary>
     public static SecretMask None { get; } = new([]);
 
-    /// <summary>Creates the mask for the secrets that a plan names, and the credentials that it contains.</summary>
-    public static SecretMask For(RunPlan plan, Func<string, string?> findSecret)
+    /// <summary>Creates the mask for the secrets that a run names, and the credentials that it contains.</summary>
+    public static SecretMask For(RunSpec run, Func<string, string?> findSecret)
     {
-        var settings = plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters))
-            .Where(pair => !SetUpValues.IsJson(pair.Key)).ToList();
-        var shared = SetUpValues.FindSecrets(SetUpValues.ParametersOf(plan)).ToList();
+        var plan = run.Plan;
+        var settings = plan.Parameters.Concat(plan.Scenarios.SelectMany(scenario => scenario.Parameters)).ToList();
+        var shared = SharedValues.FindSecrets(run.Shared).ToList();
+        var ofRequests = run.Requests?.Secrets ?? [];
         var secrets = settings.Select(pair => pair.Value.Secret).Concat(plan.Scenarios.SelectMany(scenario => scenario.Http.Secrets))
             .OfType<string>().Select(findSecret).Concat(shared.Select(secret => secret.Text)).OfType<string>()
-            .Concat(DeclaredSecrets.FindReplacements(plan)).ToList();
+            .Concat(plan.ReplacedSecrets).ToList();
         var named = settings.Where(pair => Credentials.IsName(pair.Key)).Select(pair => pair.Value.Text).OfType<string>()
             .Concat(plan.Tags.Where(tag => Credentials.IsName(tag.Key)).Select(tag => tag.Value))
-            .Concat(plan.Scenarios.Select(scenario => scenario.Http.Auth).OfType<HttpAuth>().SelectMany(SecretsOf));
+            .Concat(plan.Scenarios.Select(scenario => scenario.Http.Auth).OfType<HttpAuth>().SelectMany(SecretsOf))
+            .Concat(ofRequests);
         var sent = plan.Scenarios.SelectMany(scenario => scenario.Http.Headers.Select(header => $"> {header.Key}: {header.Value}").Append(scenario.Http.Proxy));
         var embedded = settings.Select(pair => pair.Value.Text).Append(plan.Target?.OriginalString).OfType<string>().Concat(sent).Concat(secrets)
-            .SelectMany(text => Credentials.Find(text).Select(part => text[part]));
+            .Concat(ofRequests).SelectMany(text => Credentials.Find(text).Select(part => text[part]));
         return new(
             secrets.Concat(secrets.Concat(named).Concat(embedded).SelectMany(PartsOf).Where(IsDistinctive)),
             [.. plan.Thresholds.Select(threshold => threshold.Text)])
@@ -60,10 +61,10 @@ internal sealed partial class SecretMask
         .OfType<string>()
         .Distinct(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Also hides what the setup for the swarm has shared, which the plan doesn't have.</summary>
-    public void AddShared(IEnumerable<KeyValuePair<string, string?>> values)
+    /// <summary>Also hides what the setup for the swarm has shared, which the spec doesn't have.</summary>
+    public void AddShared(params IEnumerable<SharedValue> values)
     {
-        var shared = SetUpValues.FindSecrets(values).ToList();
+        var shared = SharedValues.FindSecrets(values).ToList();
         var secrets = shared.ConvertAll(secret => secret.Text);
         if (this != None && secrets.Count > 0)
         {

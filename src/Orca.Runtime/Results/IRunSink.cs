@@ -73,6 +73,22 @@ public sealed record RunStarted
 
     internal StartRequest? Request { get; init; }
 
+    /// <inheritdoc cref="RunSpec.RequestsHash"/>
+    internal string? RequestsHash { get; init; }
+
+    /// <inheritdoc cref="RunSpec.Rows"/>
+    internal FeedPositions? Rows { get; init; }
+
+    /// <summary>Gets the tags to store: those of the plan without credentials, and one that marks a run of a series.</summary>
+    internal ImmutableSortedDictionary<string, string> StoredTags
+    {
+        get
+        {
+            var tags = Redaction.HideCredentials(Plan).Tags;
+            return Rows is null ? tags : tags.SetItem(FeedPositions.Name, Rows.ToString());
+        }
+    }
+
     /// <inheritdoc cref="RunReport.Announced"/>
     internal DateTimeOffset? Announced { get; init; }
 

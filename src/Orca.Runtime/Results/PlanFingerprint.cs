@@ -11,9 +11,6 @@ internal static class PlanFingerprint
     /// <summary>The parameter with a hash of the names of the requests of a URL or a .http file.</summary>
     public const string RequestsParameter = "orca.requests";
 
-    /// <summary>The parameter for <see cref="RunSetup.Requests"/>. It's private, so fingerprints stay those of earlier versions.</summary>
-    public const string ContentsParameter = Plans.Redaction.PrivatePrefix + "contents";
-
     // What a stored plan means if it leaves a key out. Stored hashes depend on these, so they stay when a default changes.
     private static readonly Dictionary<string, string> HttpDefaults = new()
     {

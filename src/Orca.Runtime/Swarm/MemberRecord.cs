@@ -45,11 +45,8 @@ internal sealed record MemberRecord
     /// <summary>The run for which it has declined this one for now, or null.</summary>
     public string? MovesTo { get; init; }
 
-    /// <summary>What the setup for the swarm returned, by scenario, if this member ran it.</summary>
-    public ImmutableSortedDictionary<string, string>? SwarmState { get; init; }
-
-    /// <summary>Whether any test has a setup, and so a teardown, for the swarm.</summary>
-    public bool SwarmHasSetUp { get; init; }
+    /// <summary>The result of the setup for the swarm, if this member ran it and the run isn't over.</summary>
+    public SwarmSetUp? SwarmSetUp { get; init; }
 
     /// <summary>True if it came during the load and offers to replace a member, false if it no longer does, and else null.</summary>
     public bool? IsSpare { get; init; }

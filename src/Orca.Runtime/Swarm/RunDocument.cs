@@ -29,17 +29,14 @@ internal sealed record RunDocument
 
     public required RunPhase Phase { get; init; }
 
-    /// <summary>The plan as a plan file, with its seed.</summary>
-    public required string Plan { get; init; }
+    /// <summary>What the run tests. Once the run is over, it has no secrets.</summary>
+    public required EncodedSpec Spec { get; init; }
 
     public required PackageLock Lock { get; init; }
 
     /// <summary>Whether the packages come from the leader instead of a feed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool LeaderSendsPackages { get; init; }
-
-    /// <summary>The name of the current culture of the program that started the run, or null.</summary>
-    public string? Culture { get; init; }
 
     /// <summary>The members, once the quorum has joined.</summary>
     public ImmutableArray<RosterEntry> Roster { get; init; } = [];
@@ -64,11 +61,11 @@ internal sealed record RunDocument
     /// <summary>The member that runs the setup and the teardown for the swarm.</summary>
     public string? SwarmSetUpBy { get; init; }
 
-    /// <summary>Whether the setup for the swarm is done, so that all members can set up.</summary>
-    public bool SwarmIsSetUp { get; init; }
+    /// <summary>The result of the setup for the swarm, from when it is done until the run is over; else null.</summary>
+    public SwarmSetUp? SwarmSetUp { get; init; }
 
-    /// <summary>What the setup for the swarm returned, by scenario.</summary>
-    public ImmutableSortedDictionary<string, string> SwarmState { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    /// <summary>For each place, how many of its members have retired from the roster; or null if none has.</summary>
+    public ImmutableArray<int>? Retired { get; init; }
 
     /// <summary>Whether all members have finished, so that the teardown for the swarm can run.</summary>
     public bool SwarmTearsDown { get; init; }
@@ -93,15 +90,6 @@ internal sealed record RunDocument
 
     /// <summary>How the load ended early, or null.</summary>
     public EarlyEnd? Ended { get; init; }
-
-    /// <summary>The plan's warnings, which its file doesn't have, or null.</summary>
-    public ImmutableArray<string>? Warnings { get; init; }
-
-    /// <summary>The sentences about input that the run ignores, or null.</summary>
-    public string? IgnoredInput { get; init; }
-
-    /// <summary>True if the plan's target comes from outside the test, which its file doesn't say. Otherwise null.</summary>
-    public bool? HasGivenTarget { get; init; }
 
     /// <summary>How the teardown of the program that leads the run failed, or null.</summary>
     public PartFailure? TearDownFailure { get; init; }
@@ -134,7 +122,7 @@ internal sealed record RunDocument
     /// <summary>Returns the plan without the rest of the stages that were done early.</summary>
     public RunPlan Shorten(RunPlan plan) => plan.After(StageEnds);
 
-    public Outcome<RunPlan> ReadPlan() => PlanFile.ReadAnnounced(Plan);
+    public Outcome<RunPlan> ReadPlan() => Spec.Decode().TryGet(out var spec, out var problems) ? spec.Plan : problems;
 
     public RosterEntry? Find(string member) => Roster.FirstOrDefault(entry => entry.Member == member);
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Plans.Schedule;
 
 namespace Orca.Swarm;
@@ -7,9 +6,6 @@ namespace Orca.Swarm;
 /// <remarks>The roster begins with one entry for each place. Each replacement is added at its end, with the same index.</remarks>
 internal static class RunPlaces
 {
-    // The number of members that the roster lacks, for each place. It's in the swarm's state, which a leader of Orca 2.4 keeps.
-    private const string RetiredKey = "(retired)";
-
     extension(RunDocument document)
     {
         public int Places => document.Roster.Max(entry => (int?)entry.Index) + 1 ?? 0;
@@ -45,34 +41,21 @@ internal static class RunPlaces
         public SlotSet SlotsOfPlace(int index) => document.FirstShareOf(document.Roster.First(entry => entry.Index == index)).Slots;
 
         /// <summary>Returns how many members of a place the roster lacks.</summary>
-        public int CountRetiredOf(int index) => ReadRetired(document)[index];
+        public int CountRetiredOf(int index) => document.Retired?.ElementAtOrDefault(index) ?? 0;
 
         /// <summary>Returns how many members a place has had, including those that have retired from the roster.</summary>
         public int CountMembersOf(int index) => document.CountRetiredOf(index) + document.Roster.Count(entry => entry.Index == index);
 
-        /// <summary>Clears the swarm's state, except for the numbers of retired members.</summary>
-        public RunDocument WithoutSwarmState() =>
-            document with { SwarmState = document.SwarmState.RemoveRange(document.SwarmState.Keys.Where(key => key != RetiredKey)) };
-
         /// <summary>Changes the number of retired members by a step for each of these indexes.</summary>
         public RunDocument AddRetired(IEnumerable<int> indexes, int step)
         {
-            var counts = ReadRetired(document);
+            var counts = Enumerable.Range(0, document.Places).Select(index => document.CountRetiredOf(index)).ToArray();
             foreach (var index in indexes)
             {
                 counts[index] = Math.Max(0, counts[index] + step);
             }
 
-            var state = document.SwarmState.Remove(RetiredKey);
-            return document with { SwarmState = counts.Any(count => count > 0) ? state.Add(RetiredKey, string.Join(',', counts)) : state };
+            return document with { Retired = counts.Any(count => count > 0) ? [.. counts] : null };
         }
-    }
-
-    private static int[] ReadRetired(RunDocument document)
-    {
-        var counts = document.SwarmState.GetValueOrDefault(RetiredKey, "").Split(',');
-        return [.. Enumerable.Range(0, document.Places).Select(index => Read(counts.ElementAtOrDefault(index)))];
-
-        static int Read(string? text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0;
     }
 }

@@ -30,7 +30,7 @@ internal sealed class CheckoutSide(MirroredFile test, string? service, string[] 
     public override async Task<LoadTestResult> RunAsync(Turn turn, string folder)
     {
         var before = ListReports();
-        string[] rows = [RunOptions.Set.Name, $"tags.{FeedPositions.Name}={turn.Rows}"];
+        string[] rows = [RunOptions.Set.Name, $"{FeedPositions.Setting}={turn.Rows}"];
         string[] args = ["run", test.File, .. arguments, .. rows, RunOptions.Quiet.Name, RunOptions.Out.Name, folder];
         var (exitCode, text) = ct.IsCancellationRequested
             ? (ExitCode.Interrupted, "")

@@ -22,6 +22,8 @@ internal sealed class PlainContext(Uri target, params (string Key, string Value)
 
     public override string? SwarmState => null;
 
+    public override T FromSetUp<T>(string name) => throw new NotSupportedException();
+
     public override ILogger Logger => NullLogger.Instance;
 
     public override TimeProvider Clock => TimeProvider.System;

@@ -27,10 +27,9 @@ internal sealed class DrivenEngine : IAsyncDisposable
         Setting = setting;
         Clock = setting.Clock ?? new FakeTimeProvider();
         Plan = PlanOf(setting, load);
-        Plan = setting.Rows?.AddTo(Plan) ?? Plan;
         Recorder = new Recorder(3, [Scenario]);
         _dispatcher = new(Clock) { HasOneThread = setting.HasOneThread };
-        Options = OptionsOf(Plan, test, setting, Recorder, Clock) with { Dispatcher = _dispatcher };
+        Options = OptionsOf(Plan, test, setting, Recorder, Clock) with { Dispatcher = _dispatcher, Rows = setting.Rows };
         if (setting.RunLasts is { } time)
         {
             Options = Options with { Plan = Plan with { Scenarios = Plan.Scenarios.Add(Plan.Scenarios[0] with { Name = "other", Load = [Load.Pause(time)] }) } };

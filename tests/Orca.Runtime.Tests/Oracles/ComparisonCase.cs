@@ -75,7 +75,7 @@ internal sealed record ComparisonCase(string Name, Case Baseline, TargetKind New
                 side = new(Baseline with { Target = outage.Target }, seed);
             }
 
-            rounds.Add(side.Run(turn.Rows.AddTo(side.Plan with { Seed = seed + count })) with { RunId = $"run-{count}" });
+            rounds.Add(side.Run(side.Plan with { Seed = seed + count }, turn.Rows) with { RunId = $"run-{count}" });
         }
 
         var comparison = rounds.Conclude();

@@ -113,10 +113,10 @@ internal sealed class OracleRun
     };
 
     /// <summary>Runs a plan whose scenarios have the names of the case's scripts. Default: that of the case.</summary>
-    public RunReport Run(RunPlan? plan = null)
+    public RunReport Run(RunPlan? plan = null, FeedPositions? rows = null)
     {
         RunReport? report = null;
-        DrivenEngine.OffContext(() => report = Lead(plan ?? Plan));
+        DrivenEngine.OffContext(() => report = Lead(plan ?? Plan, rows));
         return report!;
     }
 
@@ -124,7 +124,7 @@ internal sealed class OracleRun
         ? threshold with { Abort = limit.Aborts }
         : throw new ArgumentException(problems[0].What);
 
-    private RunReport Lead(RunPlan plan)
+    private RunReport Lead(RunPlan plan, FeedPositions? rows)
     {
         var start = _time.Now + SetUpTime;
         Target.Start = start.Ticks;
@@ -134,7 +134,7 @@ internal sealed class OracleRun
         Networks.Clear();
         Cpus.Clear();
         Networks.AddRange(Case.Links.Select(link => new SimulatedLink(link, Target, _time)));
-        var drones = Enumerable.Range(0, Case.Drones).Select(rank => StartDrone(plan, rank, start)).ToList();
+        var drones = Enumerable.Range(0, Case.Drones).Select(rank => StartDrone(plan, rows, rank, start)).ToList();
         var ledger = new RunLedger(new()
         {
             RunId = "run-1",
@@ -249,7 +249,7 @@ internal sealed class OracleRun
         return [.. leaving.Progress.Leftovers.Value];
     }
 
-    private SimulatedDrone StartDrone(RunPlan plan, int rank, TimeSpan start)
+    private SimulatedDrone StartDrone(RunPlan plan, FeedPositions? rows, int rank, TimeSpan start)
     {
         var state = ImmutableDictionary<string, string>.Empty;
         plan = FewUsers.Apply(plan, FewUsers.Find(plan, new string?[Case.Drones], state));
@@ -263,6 +263,7 @@ internal sealed class OracleRun
             Plan = plan.ForDroneIn(Case.Links.ElementAtOrDefault(rank)?.Location),
             Tests = [.. plan.Scenarios.Select(scenario => CreateTest(scenario, rank))],
             Drone = new(rank, Case.Drones),
+            Rows = rows,
             Recorder = recorder,
             Clock = _time,
             Dispatcher = dispatcher,

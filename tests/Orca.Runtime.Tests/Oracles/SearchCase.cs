@@ -40,7 +40,7 @@ internal sealed record SearchCase(string Name, Case Case, CapacityLimit Expected
         var trials = new SearchTrials(run.Plan, rules, new(From: 10, Max: 60, TimeSpan.FromSeconds(1)));
         while (trials.Search.Next is { } trial)
         {
-            trials.Add(trial, run.Run(trials.CreatePlan(trial)));
+            trials.Add(trial, run.Run(trials.CreatePlan(trial), trials.Rows));
         }
 
         var found = trials.Conclude();

@@ -104,7 +104,7 @@ public sealed class SecretMaskTests
             .Http(new() { Proxy = "http://u:Fifth5@proxy:1", Headers = new Dictionary<string, string> { ["Authorization"] = "Bearer Sixth6", ["X-Tenant"] = "Acme-1" } });
         Assert.True(builder.Build().TryGet(out var plan, out _));
 
-        var mask = SecretMask.For(plan, _ => "shop");
+        var mask = SecretMask.For(new(plan), _ => "shop");
 
         Assert.Equal("*** *** *** *** *** /admin", mask.Hide("u:One#1 Second2 Third3 Fourth4 shop /admin"));
         Assert.Equal("*** *** Acme-1", mask.Hide("Fifth5 Sixth6 Acme-1"));

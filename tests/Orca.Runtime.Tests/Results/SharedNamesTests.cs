@@ -94,9 +94,8 @@ public sealed class SharedNamesTests
     private RunReport Finish(TestKind kind, string threshold)
     {
         Assert.True(ThresholdText.Parse(threshold).TryGet(out var parsed, out _));
-        var source = SourceParameters.Write(kind, []).Select(pair => KeyValuePair.Create(pair.Key, new ParameterValue(pair.Value)));
         var plan = FakeRun.Plan(FakeRun.Fixed("requests", 20, 1));
-        var run = new FakeRun(plan with { Thresholds = [parsed], Parameters = plan.Parameters.AddRange(source) });
+        var run = new FakeRun(plan with { Thresholds = [parsed], Kind = kind });
         for (var i = 0; i < 20; i++)
         {
             _drone[0].Started(MeasuredPart.Measured);

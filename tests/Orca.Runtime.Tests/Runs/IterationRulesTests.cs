@@ -98,7 +98,7 @@ public sealed class IterationRulesTests
             Announced = DateTimeOffset.UnixEpoch,
             Leader = "l",
             Phase = RunPhase.Running,
-            Plan = "",
+            Spec = EncodedSpec.Of(new(_drones[0].Plan)),
             Lock = new PackageLock { Root = new("P", "1.0.0"), Packages = [], Hash = "" },
             Roster = [.. _drones.Select((_, rank) => new RosterEntry($"d{rank}", "1", "host", rank, RosterState.Active))],
             Shares = [.. _drones.Select((drone, rank) => new ShareEntry(NameOf(rank), 0, 0, drone.Share.Slots))],

@@ -94,7 +94,7 @@ public sealed class RosterTests
 
         Assert.Equal(["drone-1"], _swarm.Workers.SwarmSetUps);
         Assert.Equal(3, _swarm.Workers.Places.Count);
-        Assert.All(_swarm.Workers.Places, place => Assert.Equal("state of drone-1", place.Place.SwarmState["open"]));
+        Assert.All(_swarm.Workers.Places, place => Assert.Equal("state of drone-1", place.Place.SwarmSetUp.States["open"]));
         Assert.Equal(["drone-1"], _swarm.Workers.SwarmTearDowns);
         Assert.Equal(1_000, startsAtTearDown);
     }
@@ -112,7 +112,7 @@ public sealed class RosterTests
 
         Assert.Equal(ExitCode.Passed, result.ExitCode);
         Assert.Equal(["drone-1", "drone-2"], _swarm.Workers.SwarmSetUps);
-        Assert.All(_swarm.Workers.Places, place => Assert.Equal("state of drone-2", place.Place.SwarmState["open"]));
+        Assert.All(_swarm.Workers.Places, place => Assert.Equal("state of drone-2", place.Place.SwarmSetUp.States["open"]));
         Assert.Contains(result.Report!.Events, happened => happened is { Kind: RunEventKind.DroneDropped, Drone: "drone-1" });
         Assert.Equal(1_000, result.Report.Totals.Finished);
     }

@@ -105,7 +105,7 @@ public sealed class RunDecisionsTests
     public void Starting_AllAreArmed_StartsAllAtOneTimeThatTheSlowestCanMeet(int setUpMs, bool isTakenOver, int aheadMs)
     {
         var run = Starting() with { Members = Members(Member("a") with { Record = Record("a", MemberState.Armed) }, Member("b") with { Record = Record("b", MemberState.Armed) }) };
-        run = run with { Document = run.Document with { SwarmIsSetUp = true } };
+        run = run with { Document = run.Document with { SwarmSetUp = SwarmSetUp.None } };
 
         var next = Decide(run with { SinceLastStep = TimeSpan.FromMilliseconds(setUpMs), IsTakenOver = isTakenOver })!.Next;
 
@@ -120,7 +120,7 @@ public sealed class RunDecisionsTests
     public void Starting_InOneProcess_StartsSoonerAfterAQuickPreparation(int preparationMs, int aheadMs)
     {
         var run = Starting() with { Members = Members(Armed("a"), Armed("b")), LocalDrones = 2 };
-        run = run with { Document = run.Document with { SwarmIsSetUp = true, Announced = run.Time.AddMilliseconds(-preparationMs) } };
+        run = run with { Document = run.Document with { SwarmSetUp = SwarmSetUp.None, Announced = run.Time.AddMilliseconds(-preparationMs) } };
 
         Assert.Equal(run.Time.AddMilliseconds(aheadMs), Decide(run)!.Next.StartTime);
 
@@ -135,7 +135,7 @@ public sealed class RunDecisionsTests
     {
         var run = Starting(quorum) with { Members = Members(Armed("a", "401"), Armed("b", ofOther)) };
 
-        var next = Decide(run with { Document = run.Document with { SwarmIsSetUp = true } })!.Next;
+        var next = Decide(run with { Document = run.Document with { SwarmSetUp = SwarmSetUp.None } })!.Next;
 
         Assert.Equal((phase, active), ($"{next.Phase}", next.Active.Count()));
 
@@ -236,7 +236,7 @@ public sealed class RunDecisionsTests
             Announced = DateTimeOffset.UnixEpoch,
             Leader = "l",
             Phase = RunPhase.Announcing,
-            Plan = "",
+            Spec = EncodedSpec.Of(new(Simulation.DrivenSwarm.Plan(2))),
             Lock = new PackageLock { Root = new("P", "1.0.0"), Packages = [], Hash = "" },
         },
         Version = 9,
@@ -257,7 +257,7 @@ public sealed class RunDecisionsTests
     private static RunStatus Running(params MemberView[] members)
     {
         var run = Starting();
-        run = run with { Document = run.Document with { SwarmIsSetUp = true }, Members = Members(Member("a") with { Record = Record("a", MemberState.Armed) }, Member("b") with { Record = Record("b", MemberState.Armed) }) };
+        run = run with { Document = run.Document with { SwarmSetUp = SwarmSetUp.None }, Members = Members(Member("a") with { Record = Record("a", MemberState.Armed) }, Member("b") with { Record = Record("b", MemberState.Armed) }) };
         return run with { Document = Decide(run)!.Next, RunTime = TimeSpan.FromSeconds(5), Members = members.Length == 0 ? run.Members : Members(members) };
     }
 

@@ -82,7 +82,7 @@ public sealed class SpreadTests
         _ = swarm.Lead(DrivenSwarm.Plan(2) with { Scenarios = [FakeRun.Open("a", 1, 1), FakeRun.Open("b", 1, 1)] });
         swarm.World.Run(() => swarm.Workers.Places.Count == 2, TimeSpan.FromSeconds(10));
 
-        Assert.Equal([shift, shift], swarm.Workers.Places.Select(place => ScenarioShifts.Read(place.Place.SwarmState, "b")));
+        Assert.Equal([shift, shift], swarm.Workers.Places.Select(place => ScenarioShifts.Read(place.Place.SwarmSetUp.States, "b")));
     }
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class SpreadTests
         _ = swarm.Lead(plan);
         swarm.World.Run(() => swarm.Workers.Places.Count == 2, TimeSpan.FromSeconds(10));
 
-        var plans = swarm.Workers.Places.Select(one => FewUsers.Apply(plan, one.Place.SwarmState));
+        var plans = swarm.Workers.Places.Select(one => FewUsers.Apply(plan, one.Place.SwarmSetUp.States));
         Assert.Equal([slots, slots], plans.Select(one => one.Scenarios[0].ArrivalSlots));
     }
 

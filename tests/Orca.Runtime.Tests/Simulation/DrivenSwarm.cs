@@ -235,14 +235,18 @@ internal sealed class DrivenSwarm
     }
 
     public (Leader Run, Task<RunResult> Result, SimulatedProcess Process) Lead(
-        RunPlan plan, int? drones = null, string id = "run-1", IRunSink[]? sinks = null, RunTerms? terms = null)
+        RunPlan plan, int? drones = null, string id = "run-1", IRunSink[]? sinks = null, RunTerms? terms = null) =>
+        Lead(new RunSpec(plan), drones, id, sinks, terms);
+
+    public (Leader Run, Task<RunResult> Result, SimulatedProcess Process) Lead(
+        RunSpec spec, int? drones = null, string id = "run-1", IRunSink[]? sinks = null, RunTerms? terms = null)
     {
         var process = World.NewProcess("leader");
         var options = CreateLeaderOptions(process) with { LocalDrones = drones, RunId = id, Sinks = sinks ?? [] };
 
         // The loops of the sinks begin with the leader.
         using var context = new ContextScope(process);
-        var run = new Leader(options, new PreparedRun(plan, CreateLock(), []) { Terms = terms });
+        var run = new Leader(options, new PreparedRun(spec, CreateLock(), []) { Terms = terms });
         return (run, process.Start(() => run.RunAsync(CancellationToken.None)), process);
     }
 

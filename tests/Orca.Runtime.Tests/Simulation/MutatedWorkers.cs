@@ -24,7 +24,7 @@ internal sealed class MutatedWorkers(ITestWorkerFactory inner, Mutation mutation
 
         public Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct) => inner.PrepareAsync(assignment, ct);
 
-        public Task<Outcome<SwarmSetUpResult>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct) => inner.SetUpSwarmAsync(place, ct);
+        public Task<Outcome<SwarmSetUp>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct) => inner.SetUpSwarmAsync(place, ct);
 
         public Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct)
         {

@@ -41,7 +41,7 @@ internal sealed class SimulatedHost
         }
 
         var terms = new RunTerms { StartedBy = "ada", HandsOver = true, QueueTimeout = TimeSpan.FromHours(1), Key = key };
-        if (await LeadAsync(key.Run, new(plan, DrivenSwarm.CreateLock(), []) { Terms = terms }, () => accepted(key.Run)))
+        if (await LeadAsync(key.Run, new(new(plan), DrivenSwarm.CreateLock(), []) { Terms = terms }, () => accepted(key.Run)))
         {
             accepted(key.Run);
         }

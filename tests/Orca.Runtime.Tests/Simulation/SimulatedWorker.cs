@@ -7,6 +7,7 @@ using Orca.Measurement.Wire;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers;
+using Orca.Swarm;
 
 namespace Orca.Tests.Simulation;
 
@@ -59,14 +60,14 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         return swarm.RefusesToPrepare(assignment.Drone);
     }
 
-    public async Task<Outcome<SwarmSetUpResult>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct)
+    public async Task<Outcome<SwarmSetUp>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct)
     {
         var drone = _assignment!.Drone;
         swarm.SwarmSetUps.Add(drone);
         await swarm.WhileSettingUpSwarm(drone, ct);
         return swarm.FailsToSetUpSwarm(drone) is { } problem
             ? problem
-            : new SwarmSetUpResult(true, swarm.SwarmState.Add("open", $"state of {drone}"));
+            : new SwarmSetUp(HasTearDown: true, swarm.SwarmState.Add("open", $"state of {drone}"), []);
     }
 
     public async Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct)

@@ -66,7 +66,7 @@ public sealed class HandlerTests : IDisposable
     [InlineData("const a = `", "${response.status}-", "`", "", 100, "100 terms")]
     public void Read_AtALimit_IsAcceptedButNotPastIt(string start, string open, string middle, string close, int limit, string expected)
     {
-        Assert.NotEmpty(RequestParameters.Write([new("a", "GET", [], [], []) { Handler = Workshop.Good(Read(limit)) }]));
+        Assert.NotEmpty(RequestCodec.Encode([new("a", "GET", [], [], []) { Handler = Workshop.Good(Read(limit)) }]).Json);
         Assert.Contains(expected, Workshop.OnlyProblem(Read(limit + 1)).What);
 
         Outcome<HandlerAction[]> Read(int count) => HandlerReader.Read(

@@ -347,12 +347,12 @@ public sealed class HttpFileTests : IDisposable
             Assert.DoesNotContain(request.GetParts(), part => part.Request >= i);
             Assert.DoesNotContain(request.Headers, header => !header.IsBasic && Text(header.Value).Contains('\n'));
         });
-        if (new RequestRun("a", list).BuildPlan(new()).TryGet(out var plan, out _))
+        if (new RequestRun("a", list).BuildSpec(new()).TryGet(out var spec, out _))
         {
-            var parameters = plan.Parameters.Select(parameter => KeyValuePair.Create(parameter.Key, parameter.Value.Text));
-            var received = RequestParameters.Read(new ConfigurationBuilder().AddInMemoryCollection(parameters).Build()).Requests;
+            var received = RequestCodec.Decode(spec.Requests!).Requests;
             Assert.Equal(JsonSerializer.Serialize(list.Requests), JsonSerializer.Serialize(received));
-            var program = new ProgramWriter(new RequestTranslator(list.Requests).Translate(plan)).Write().Text.Replace("#:sdk", "//");
+            var program = new ProgramWriter(new RequestTranslator(list.Requests).Translate(spec.Plan)).Write().Text
+                .Replace("#:sdk", "//");
             Assert.Empty(Microsoft.CodeAnalysis.CSharp.SyntaxFactory.ParseCompilationUnit(program).GetDiagnostics());
         }
     });

@@ -124,7 +124,7 @@ public sealed class RequestRunTests : IDisposable
         Assert.Equal([$"PUT /fail|application/json|Bearer S3cret-S3cret|{body}"], target.Requests.Distinct());
         Assert.All(
             Directory.GetFiles(_folder.At("orca-reports"), "*", SearchOption.AllDirectories).Select(File.ReadAllText).Append(ended.ToString()),
-            text => Assert.DoesNotMatch("S3cret|orca.private", text));
+            text => Assert.DoesNotMatch("S3cret", text));
     }
 
     [Fact]

@@ -15,7 +15,10 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
 
     public RateSearch Search { get; private set; } = search;
 
-    public RunPlan CreatePlan(CapacityTrial trial) => _rows.Next.AddTo(Rules.CreatePlan(plan, Search, trial));
+    /// <summary>Gets where the feeds of the next run begin.</summary>
+    public FeedPositions Rows => _rows.Next;
+
+    public RunPlan CreatePlan(CapacityTrial trial) => Rules.CreatePlan(plan, Search, trial);
 
     /// <summary>Judges a trial. Returns null if it must run again, because think time may have broken the default condition.</summary>
     public CapacityTrial? Add(CapacityTrial trial, RunReport report)

@@ -23,6 +23,9 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
     private RunReport? _warmUp;
     private double _mostRequests = UsualRequests;
 
+    /// <summary>Gets where the feeds of the next run begin.</summary>
+    public FeedPositions Rows => _rows.Next;
+
     /// <summary>Gets whether the test sends fewer HTTP requests than it has iterations, so that those count instead.</summary>
     public bool CountsIterations => _warmUp is { } run && CountHttp(run) < run.Totals.Finished;
 
@@ -57,7 +60,7 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
             let own = CountUsers(scenario)
             let count = isShort ? Math.Min(iterations ?? long.MaxValue, Math.Max(own, UsualUsers * IterationsPerUser)) : CountIterations()
             select scenario with { Load = [new IterationsStage(count, (int)Math.Min(own, count), LongestRound)], StartAfter = default };
-        return _rows.Next.AddTo(plan with { Scenarios = [.. scenarios], Thresholds = [], WarmUp = default });
+        return plan with { Scenarios = [.. scenarios], Thresholds = [], WarmUp = default };
     }
 
     public void Add(LeakRoundKind kind, RunReport run)

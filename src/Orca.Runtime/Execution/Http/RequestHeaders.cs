@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
 using Orca.Plans;
-using Orca.Plans.FileFormat;
 
 namespace Orca.Execution.Http;
 
@@ -24,7 +23,7 @@ internal sealed class RequestHeaders
             headers[name] = value;
         }
 
-        var replaced = settings.Headers.Where(one => target is not null && DeclaredSecrets.FindReplacements(plan).Contains(one.Value));
+        var replaced = settings.Headers.Where(one => target is not null && plan.ReplacedSecrets.Contains(one.Value));
         _secret = new(settings.CredentialHeaders.Concat(replaced.Select(header => header.Key)), StringComparer.OrdinalIgnoreCase);
         _logsIn = settings.Auth is not null;
         foreach (var (name, secret) in settings.SecretHeaders)

@@ -3,11 +3,11 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Microsoft.Extensions.Configuration;
 using Orca.Execution.Http;
 using Orca.Execution.Logins;
 using Orca.Execution.Scenarios;
 using Orca.Execution.Users;
+using Orca.Plans;
 
 namespace Orca.Execution.Requests;
 
@@ -23,9 +23,9 @@ internal class RequestsTest : ITestWithoutCode
     private string? _target;
     private Uri? _origin;
 
-    public RequestsTest(IConfiguration parameters)
+    public RequestsTest(RequestSet requests)
     {
-        _document = RequestParameters.Read(parameters);
+        _document = RequestCodec.Decode(requests);
         var templates = _document.Requests;
         var wanted = templates.SelectMany(request => request.GetParts()).ToLookup(part => part.Request);
         _requests = [.. templates.Select((template, index) => new Prepared(template, [.. wanted[index]]))];
@@ -388,7 +388,7 @@ internal class RequestsTest : ITestWithoutCode
 }
 
 /// <summary>The built-in test for a .http file whose users first send a login.</summary>
-internal sealed class LoginRequestsTest(IConfiguration parameters) : RequestsTest(parameters), ILoadTest
+internal sealed class LoginRequestsTest(RequestSet requests) : RequestsTest(requests), ILoadTest
 {
     public ValueTask StartUserAsync(VirtualUser user, CancellationToken ct)
     {

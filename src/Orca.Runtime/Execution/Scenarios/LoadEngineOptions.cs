@@ -39,6 +39,12 @@ internal sealed record LoadEngineOptions
     /// <summary>The results of the swarm's setup, by scenario.</summary>
     public IReadOnlyDictionary<string, string> SwarmState { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
+    /// <summary>What the setups have shared.</summary>
+    public SharedValues Shared { get; init; } = new();
+
+    /// <inheritdoc cref="RunSpec.Rows"/>
+    public FeedPositions? Rows { get; init; }
+
     public required Recorder Recorder { get; init; }
 
     /// <summary>Hides secrets in attachments.</summary>
@@ -65,16 +71,6 @@ internal sealed record LoadEngineOptions
 
     /// <summary>Gets the <see cref="LimitKind"/> when the process has run out of something, and ends its load.</summary>
     public Action<string>? LimitMet { get; init; }
-
-    /// <summary>Gives all tests one of the <see cref="SharedValues"/> of the swarm's setup. Call it before users start.</summary>
-    public void Share(string key, string text)
-    {
-        Mask.AddShared([new(key, text)]);
-        foreach (var test in Tests)
-        {
-            test.Parameters[key] = text;
-        }
-    }
 }
 
 /// <summary>A test instance and the scenario that it runs for.</summary>

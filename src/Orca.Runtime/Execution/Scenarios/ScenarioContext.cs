@@ -49,10 +49,6 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
     /// <inheritdoc cref="SetUpClient.CloseAsync"/>
     public Task CloseHttpAsync() => _client?.CloseAsync() ?? Task.CompletedTask;
 
-    /// <summary>Lists the parameters that Orca has added. Reading one of the test's fails if it is a missing secret.</summary>
-    public static IEnumerable<KeyValuePair<string, string?>> ListOrcasOwn(IConfiguration parameters) =>
-        parameters.GetSection(Redaction.PrivatePrefix.TrimEnd(':')).AsEnumerable();
-
     public override void Share<T>(string name, T value)
     {
         if (load is not null)
@@ -60,16 +56,14 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
             throw new InvalidOperationException("Only the setup for the whole swarm can share a value. Call Share in SetUpSwarmAsync.");
         }
 
-        lock (_shared)
-        {
-            var (key, text) = SetUpValues.Create(name, value, ListOrcasOwn(Parameters));
-            options.Share(key, text);
-        }
+        var shared = SharedValue.Of(name, value);
+        options.Shared.Add(shared);
+        options.Mask.AddShared(shared);
     }
 
     // Users ask in each iteration, so a value is read once. Only the setup for the swarm can still replace it.
     public override T FromSetUp<T>(string name) => load is null
-        ? base.FromSetUp<T>(name)
+        ? options.Shared.Read<T>(name)
         : (T)_shared.GetOrAdd((name, typeof(T)), static (key, context) => context.ReadLater<T>(key.Name), this).Value;
 
     public override DataFile Data(string file) => DataFolder.Open(options.DataFolder, file);
@@ -113,7 +107,7 @@ internal sealed class ScenarioContext(LoadEngineOptions options, ScenarioTest te
     }
 
     protected override (int[] Counts, long Used) DealRows(int rows) =>
-        (RowDeal.Deal(options.Plan, Drone.Count, rows, options.DroneLocations), FeedPositions.Of(options.Plan)?.Unique ?? 0);
+        (RowDeal.Deal(options.Plan, Drone.Count, rows, options.DroneLocations), options.Rows?.Unique ?? 0);
 
-    private Lazy<object> ReadLater<T>(string name) => new(() => base.FromSetUp<T>(name)!);
+    private Lazy<object> ReadLater<T>(string name) => new(() => options.Shared.Read<T>(name)!);
 }

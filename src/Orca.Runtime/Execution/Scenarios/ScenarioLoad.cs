@@ -40,7 +40,7 @@ internal sealed class ScenarioLoad : IDisposable
         Schedule = ScenarioSchedule.Create(Scenario, seed);
         Rows = new ScenarioRows(options, index, Schedule.PeakUsers);
         Http = new ScenarioHttp(this, options, test);
-        Targets = options.Targets.Within(options.Plan);
+        Targets = options.Targets;
         Interval = options.Plan.Interval;
         _warmUp = options.Plan.WarmUp;
 

@@ -13,8 +13,8 @@ namespace Orca.Execution.Scenarios;
 internal sealed class ScenarioRows(LoadEngineOptions options, int scenario, int users)
 {
     private readonly ConcurrentDictionary<object, StrongBox<long>> _taken = new(ReferenceEqualityComparer.Instance);
-    private readonly bool _isInSeries = FeedPositions.Of(options.Plan) is not null;
-    private readonly long _first = FeedPositions.Of(options.Plan)?.Circular.ElementAtOrDefault(scenario) ?? 0;
+    private readonly bool _isInSeries = options.Rows is not null;
+    private readonly long _first = options.Rows?.Circular.ElementAtOrDefault(scenario) ?? 0;
     private readonly int _users = users;
     private long _next;
 

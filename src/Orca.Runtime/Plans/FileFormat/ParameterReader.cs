@@ -78,10 +78,10 @@ internal sealed class ParameterReader
 
     private void Add(string key, ParameterValue value, PlanSource source, string path)
     {
-        var most = SetUpValues.IsJson(key) ? SetUpValues.MaxJsonLength : PlanLimits.MaxTextLength;
-        if (value.Text?.Length > most)
+        if (value.Text?.Length > PlanLimits.MaxTextLength)
         {
-            _section.Problems.Add(path, source, $"The text has {value.Text.Length} characters; the maximum is {most}", "Put long data into a file in the test package.");
+            var what = $"The text has {value.Text.Length} characters; the maximum is {PlanLimits.MaxTextLength}";
+            _section.Problems.Add(path, source, what, "Put long data into a file in the test package.");
             return;
         }
 

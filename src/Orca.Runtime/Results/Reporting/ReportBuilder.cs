@@ -54,7 +54,7 @@ internal static class ReportBuilder
             Plan = BuildPlan(plan),
             LoadChanges = run.Changes,
             Packages = run.Started.Packages,
-            Tags = Redaction.HideCredentials(plan).Tags,
+            Tags = run.Started.StoredTags,
             Thresholds = SkippedThresholds.RemoveFrom(run),
             Totals = BuildMeasured(run.Judged, JudgedWork.SwarmName),
             TracesSent = plan.Traces is null ? null : run.Members.Sum(member => member.Newest?.Scenarios.Sum(one => one.Traces.Count)),
@@ -74,7 +74,7 @@ internal static class ReportBuilder
             },
             Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
         };
-        report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios), Setup = BuildSetup(plan, report) };
+        report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios), Setup = BuildSetup(run.Started, report) };
         var asRun = plan with { Scenarios = [.. run.Planned.Select(load => load.Scenario)] };
         return Patterns.Find(report, asRun, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
             ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
@@ -91,13 +91,13 @@ internal static class ReportBuilder
             : sending.Sum(scenario => scenario.Measured.Endpoints.Sum(endpoint => endpoint.Rate) * (judged.GetSpan(scenario.Name) / whole));
     }
 
-    private static RunSetup BuildSetup(RunPlan plan, RunReport report) => new()
+    private static RunSetup BuildSetup(RunStarted started, RunReport report) => new()
     {
         OrcaVersion = OrcaVersion.Package,
         Drones = report.Places,
         Processors = report.Drones.Where(drone => drone.Replaces is null).Sum(drone => drone.Processors),
-        Requests = plan.Parameters.GetValueOrDefault(PlanFingerprint.ContentsParameter)?.Text,
-        Endpoint = plan.Kind == TestKind.Url ? report.Scenarios[0].Measured.Steps.FirstOrDefault()?.Name : null,
+        Requests = started.RequestsHash,
+        Endpoint = started.Plan.Kind == TestKind.Url ? report.Scenarios[0].Measured.Steps.FirstOrDefault()?.Name : null,
     };
 
     private static JsonElement BuildPlan(RunPlan plan) => Parse(PlanFile.WriteRedacted(plan));

@@ -23,7 +23,7 @@ internal static class SharedNames
 
     /// <summary>Returns whether Orca named the step of a threshold.</summary>
     public static bool IsNamedByOrca(Threshold threshold, JudgedWork work) =>
-        SourceParameters.HasNamed(work.Plan, threshold.Step!)
+        (work.Plan.Kind != TestKind.Code && !work.Plan.Titles.Contains(threshold.Step!))
         || work.FindScenario(threshold.Scenario)?.Pages?.NamedSteps.ContainsKey(threshold.Step!) == true;
 
     /// <summary>Returns the worse result. A value beyond the limit outweighs an unknown one.</summary>

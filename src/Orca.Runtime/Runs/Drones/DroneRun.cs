@@ -14,7 +14,7 @@ internal sealed partial class DroneRun(
 {
     private readonly TestLogRelay _testLog = new(options, membership);
     private bool _hasSetUpSwarm;
-    private Task<Outcome<SwarmSetUpResult>>? _swarmSetUp;
+    private Task<Outcome<SwarmSetUp>>? _swarmSetUp;
     private Task<Problem?>? _setUp;
     private Share? _expectedShare;
     private RosterEntry? _predecessor;
@@ -104,22 +104,21 @@ internal sealed partial class DroneRun(
             return refusal;
         }
 
-        if (!Document.ReadPlan().TryGet(out var plan, out var problems))
+        if (!Document.Spec.Decode().TryGet(out var spec, out var problems))
         {
             return problems[0];
         }
 
-        plan = plan.ForDroneIn(options.Location);
+        var plan = spec.Plan.ForDroneIn(options.Location);
         membership.Plan = plan;
         return DronePolicy.RefuseLocation(plan, options.Location)
             ?? options.Policy.Refuse(plan)
-            ?? await worker.PrepareAsync(CreateAssignment(plan), ct);
+            ?? await worker.PrepareAsync(CreateAssignment(spec with { Plan = plan }), ct);
     }
 
-    private WorkerAssignment CreateAssignment(RunPlan plan) => new(Document.Run, options.Drone, options.Life, plan, Document.Lock)
+    private WorkerAssignment CreateAssignment(RunSpec spec) => new(Document.Run, options.Drone, options.Life, spec, Document.Lock)
     {
         Targets = options.Policy.AllowedTargets,
-        Culture = Document.Culture,
         Location = options.Location,
         RequestStop = membership.RequestStop,
         Logged = options.SharesConsole ? null : _testLog.Add,
@@ -214,7 +213,7 @@ internal sealed partial class DroneRun(
     {
         while (!TakesNoPart(Document.Roster.Length > 0, "the roster is full"))
         {
-            if (Document.SwarmIsSetUp)
+            if (Document.SwarmSetUp is not null)
             {
                 return true;
             }
@@ -234,7 +233,7 @@ internal sealed partial class DroneRun(
                 }
 
                 _hasSetUpSwarm = true;
-                await membership.ShowAsync(own => own with { State = MemberState.SwarmSetUp, SwarmState = result.State, SwarmHasSetUp = result.Any }, ct);
+                await membership.ShowAsync(own => own with { State = MemberState.SwarmSetUp, SwarmSetUp = result }, ct);
             }
 
             await membership.Changed.WaitAsync(RunTimings.Poll, ct);
@@ -277,7 +276,7 @@ internal sealed partial class DroneRun(
     private Task<Problem?> SetUpAsync(ITestWorker worker, LateStart? late, CancellationToken ct)
     {
         End = DroneRunEnd.TookPart;
-        var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmState)
+        var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmSetUp ?? SwarmSetUp.None)
         {
             Locations = membership.Plan!.Locations.IsEmpty ? null : Locations,
             Late = late,

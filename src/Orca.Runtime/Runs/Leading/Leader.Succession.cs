@@ -1,4 +1,3 @@
-using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Text;
 using Orca.Swarm;
@@ -37,13 +36,9 @@ internal sealed partial class Leader
             Leader = _options.Leader,
             Terms = prepared.Terms,
             Phase = RunPhase.Announcing,
-            Plan = PlanFile.Write(prepared.Plan),
+            Spec = EncodedSpec.Of(prepared.Spec),
             Lock = prepared.Lock,
             LeaderSendsPackages = prepared.LeaderSendsPackages,
-            Culture = prepared.Culture,
-            Warnings = prepared.Plan.Warnings.IsEmpty ? null : prepared.Plan.Warnings,
-            IgnoredInput = prepared.Plan.IgnoredInput,
-            HasGivenTarget = prepared.Plan.HasGivenTarget ? true : null,
         };
         _version = RunVersion.NextTerm(0, _options.Random);
         var (tried, failingFor) = (_options.Clock.GetTimestamp(), TimeSpan.Zero);
@@ -118,7 +113,7 @@ internal sealed partial class Leader
 
             if (_view.Document is { } document && (Leads || (hasAnswered && !_view.HasLeader)))
             {
-                if (!document.ReadPlan().TryGet(out _plan, out var problems))
+                if (!document.Spec.Decode().TryGet(out _spec, out var problems))
                 {
                     return new(ExitCode.BadInput, null, problems);
                 }
@@ -152,7 +147,7 @@ internal sealed partial class Leader
         if (_view.Document is { IsOver: true } over)
         {
             // Its leader may have died just before it listed the end.
-            if (_options.Adopts && over.ReadPlan().TryGet(out _plan, out _))
+            if (_options.Adopts && over.Spec.Decode().TryGet(out _spec, out _))
             {
                 await ListAsync(ct);
             }
@@ -189,15 +184,15 @@ internal sealed partial class Leader
 
     // No one expects the load of a run that was left long ago to begin now.
     private bool IsStale(RunDocument document) => document.StartTime is null
-        && _clock.Now - (LeaderHeartbeat.ReadTime(_view.LeaderBeat) ?? document.Announced) > _plan!.LeaderTimeout
-        && _clock.Now - document.Announced - _plan.JoinTimeout > (document.Terms?.QueueTimeout ?? TimeSpan.Zero);
+        && _clock.Now - (LeaderHeartbeat.ReadTime(_view.LeaderBeat) ?? document.Announced) > Plan.LeaderTimeout
+        && _clock.Now - document.Announced - Plan.JoinTimeout > (document.Terms?.QueueTimeout ?? TimeSpan.Zero);
 
     // If the store misses this, the next leader takes over a few seconds later, as after a crash.
     private async Task<RunResult> LeaveAsync(CancellationToken ct)
     {
         if (await WriteAsync(Document with { IsHandedOver = true }, [], ct))
         {
-            _listing.Update(_view, _plan!);
+            _listing.Update(_view, Plan);
             await _listing.ShowAsync(ct);
         }
 
@@ -208,7 +203,7 @@ internal sealed partial class Leader
     // Other hosts find a run only in the list, so it must be there before a caller gets its ID.
     private async Task ListAsync(CancellationToken ct)
     {
-        _listing.Update(_view, _plan!);
+        _listing.Update(_view, Plan);
         var began = _options.Clock.GetTimestamp();
         while (!await _listing.ListAsync(wakesDrones: false, ct) && _options.Clock.GetElapsedTime(began) < ConnectTimeout)
         {

@@ -20,7 +20,7 @@ internal sealed partial class Leader
     private readonly AsyncSignal _changed;
     private readonly SwarmClock _clock;
     private readonly RunListing _listing;
-    private RunPlan? _plan;
+    private RunSpec? _spec;
     private long _version;
     private StopRequest? _stop;
     private (RunPhase Phase, string? SetUpBy, bool IsSetUp, bool TearsDown) _step;
@@ -31,7 +31,7 @@ internal sealed partial class Leader
     /// <param name="prepared">The run to start, or null to take over the run with the ID in the options.</param>
     public Leader(LeaderOptions options, PreparedRun? prepared)
     {
-        (_options, _prepared, _plan, _stop) = (options, prepared, prepared?.Plan, prepared?.Stop);
+        (_options, _prepared, _spec, _stop) = (options, prepared, prepared?.Spec, prepared?.Stop);
         _hash = options.Names.Run(options.RunId);
         _view = new(options);
         _results = new(options);
@@ -44,6 +44,8 @@ internal sealed partial class Leader
     public Action? Leading { get; init; }
 
     private RunDocument Document => _view.Document!;
+
+    private RunPlan Plan => _spec!.Plan;
 
     private StopRequest? Stop => _stop ?? _view.Stop;
 
@@ -88,7 +90,7 @@ internal sealed partial class Leader
 
     private async Task<RunResult> LeadAsync(CancellationToken ct)
     {
-        _listing.Update(_view, _plan!);
+        _listing.Update(_view, Plan);
         if (_prepared?.Terms is not null)
         {
             // To other hosts, a listed run that isn't in the line seems to have no leader.
@@ -111,7 +113,7 @@ internal sealed partial class Leader
             _results.Note(RunEventKind.Warning, "plan-warning", warning);
         }
 
-        var period = TimeSpan.FromTicks(Math.Clamp(_plan!.Interval.Ticks / 2, RunTimings.HeartbeatPeriod.Ticks / 5, RunTimings.HeartbeatPeriod.Ticks));
+        var period = TimeSpan.FromTicks(Math.Clamp(Plan.Interval.Ticks / 2, RunTimings.HeartbeatPeriod.Ticks / 5, RunTimings.HeartbeatPeriod.Ticks));
         while (true)
         {
             if (await StepAsync(ct) is { } result)
@@ -158,7 +160,7 @@ internal sealed partial class Leader
             _results.Note(RunEventKind.Warning, "redis-away", $"The leader had no response from the swarm from run time {(now - pause.Value).TotalSeconds:0.0} s to {now.TotalSeconds:0.0} s.");
         }
 
-        if (_listing.Update(_view, _plan!) && Document.Vacancies.Any())
+        if (_listing.Update(_view, Plan) && Document.Vacancies.Any())
         {
             // Load may be missing until a spare drone has heard of this.
             await _listing.ListAsync(wakesDrones: true, ct);
@@ -175,7 +177,7 @@ internal sealed partial class Leader
         {
             // A host would adopt such a run when Redis is back, and send its load after its end.
             var staysOpen = Document.Terms is { HandsOver: true } && Stop is null;
-            return _view.IsAwayLongerThan(_plan!.LeaderTimeout) && !staysOpen ? await EndAsync(GiveUp(), _view.Problem, ct) : null;
+            return _view.IsAwayLongerThan(Plan.LeaderTimeout) && !staysOpen ? await EndAsync(GiveUp(), _view.Problem, ct) : null;
         }
 
         return await DecideAsync(ct);
@@ -225,7 +227,7 @@ internal sealed partial class Leader
 
     private RunStatus GetStatus()
     {
-        var step = (Document.Phase, Document.SwarmSetUpBy, Document.SwarmIsSetUp, Document.SwarmTearsDown);
+        var step = (Document.Phase, Document.SwarmSetUpBy, Document.SwarmSetUp is not null, Document.SwarmTearsDown);
         if (step != _step || _stepSince == 0)
         {
             (_step, _stepSince) = (step, _options.Clock.GetTimestamp());
@@ -241,7 +243,7 @@ internal sealed partial class Leader
         {
             Document = Document,
             Version = _view.Version,
-            Plan = _plan!,
+            Plan = Plan,
             Members = _view.GetMembers(),
             RunTime = _results.RunTime ?? TimeSpan.Zero,
             SinceLastStep = _options.Clock.GetElapsedTime(_stepSince),
@@ -359,12 +361,12 @@ internal sealed partial class Leader
                 last = last with { TearDownFailure = PartFailure.From(unclean) };
             }
 
-            ending = AddServiceExit(RunOutline.End(_options, _plan!, last, _view, _results.RunTime.Value));
+            ending = AddServiceExit(RunOutline.End(_options, Plan, last, _view, _results.RunTime.Value));
         }
 
         var (report, unstored) = await _results.CompleteAsync(ending with { StoppedBy = last.StoppedBy }, ct);
         last = last with { Verdict = report.Verdict.ToString().ToLowerInvariant(), ExitCode = report.ExitCode, EndTime = report.EndTime };
-        await LetDronesGoAsync(RunRemains.OfDocument(last, _plan!), ct);
+        await LetDronesGoAsync(RunRemains.OfDocument(last, _spec!), ct);
         if (!Leads && last.Terms is { HandsOver: true })
         {
             return Replaced();
@@ -388,7 +390,7 @@ internal sealed partial class Leader
     // But the end of a run that hosts would adopt counts only once the store has it.
     private async Task LetDronesGoAsync(RunDocument last, CancellationToken ct)
     {
-        var patience = last.Terms is { HandsOver: true } ? Timeout.InfiniteTimeSpan : _plan!.LeaderTimeout;
+        var patience = last.Terms is { HandsOver: true } ? Timeout.InfiniteTimeSpan : Plan.LeaderTimeout;
         using var timeout = new CancellationTokenSource(patience, _options.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
         try
@@ -418,10 +420,10 @@ internal sealed partial class Leader
     private RunDocument GiveUp() => Document.StartTime is null ? Document with { Phase = RunPhase.Aborted, Reason = _view.Problem!.What } : Document with
     {
         Phase = RunPhase.Completed,
-        Ended = Document.Ended ?? (_results.RunTime < _plan!.Duration ? new(_results.RunTime!.Value.TotalMilliseconds, $"Redis was away for {_view.AwayFor.TotalSeconds:0} s, so the leader gave up: {_view.Problem!.What}") : null),
+        Ended = Document.Ended ?? (_results.RunTime < Plan.Duration ? new(_results.RunTime!.Value.TotalMilliseconds, $"Redis was away for {_view.AwayFor.TotalSeconds:0} s, so the leader gave up: {_view.Problem!.What}") : null),
     };
 
-    private RunStarted Describe(RunDocument document, DateTimeOffset startTime) => RunOutline.Start(_options, _plan!, document, startTime) with { TakenOver = _prepared is null };
+    private RunStarted Describe(RunDocument document, DateTimeOffset startTime) => RunOutline.Start(_options, Plan, document, startTime) with { TakenOver = _prepared is null };
 
     private static string Name(RunPhase phase) => phase.ToString().ToLowerInvariant();
 }

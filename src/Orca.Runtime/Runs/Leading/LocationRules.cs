@@ -55,9 +55,9 @@ internal static class LocationRules
             return document;
         }
 
-        var rounded = new RoundedShares(plan, slots, document.SwarmState);
+        var rounded = new RoundedShares(plan, slots, document.SwarmSetUp!.States);
         var warnings =
-            from scenario in FewUsers.Apply(plan, document.SwarmState).Scenarios
+            from scenario in FewUsers.Apply(plan, document.SwarmSetUp!.States).Scenarios
             let users = scenario.ArrivalSlots ?? ScenarioSchedule.CountUsers(scenario)
             where users > 0
             let shares = scenario.ArrivalSlots is null ? rounded.OfUsers(scenario) : rounded.OfFewUsers(scenario)

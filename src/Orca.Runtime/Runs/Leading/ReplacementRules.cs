@@ -29,7 +29,7 @@ internal static class ReplacementRules
             return next;
         }
 
-        var obstacle = next.SwarmState.GetValueOrDefault(ObstacleKey);
+        var obstacle = next.SwarmSetUp!.States.GetValueOrDefault(ObstacleKey);
         return next with { TakesSpares = obstacle is null, NoSpares = obstacle };
     }
 

@@ -17,7 +17,7 @@ internal static class RunDecisions
         // A new leader can't tell yet which of the members are still there.
         RunPhase.Announcing when run.IsTakenOver && run.InTouchFor <= RunTimings.SeenWithin => null,
         RunPhase.Announcing => CloseRoster(run) ?? LeaveLine(run),
-        RunPhase.Starting when !run.Document.SwarmIsSetUp => SetUpSwarm(run),
+        RunPhase.Starting when run.Document.SwarmSetUp is null => SetUpSwarm(run),
         RunPhase.Starting => StartLoad(run),
         RunPhase.Running or RunPhase.Draining =>
             ReassignSlots(run) ?? EndLoad(run) ?? ReplacementRules.Decide(run) ?? IterationRules.EndStage(run)
@@ -120,17 +120,16 @@ internal static class RunDecisions
     private static Decision? SetUpSwarm(RunStatus run)
     {
         var document = run.Document;
-        if (run.Find(document.SwarmSetUpBy!) is { State: MemberState.SwarmSetUp, Record: var record })
+        if (run.Find(document.SwarmSetUpBy!) is { State: MemberState.SwarmSetUp, Record.SwarmSetUp: { } setUp })
         {
             var drones = document.Active.Count();
-            var state = record.SwarmState ?? document.SwarmState;
-            state = ScenarioShifts.AddTo(state, run.Plan, run.Plan.Locations.IsEmpty ? drones : SlotDeal.CountSlots(drones));
+            var state = ScenarioShifts.AddTo(setUp.States, run.Plan, run.Plan.Locations.IsEmpty ? drones : SlotDeal.CountSlots(drones));
             if (FewUsers.Find(run.Plan, [.. document.Active.Select(entry => entry.Location)], state) is { Count: > 0 } few)
             {
                 state = state.SetItems(few);
             }
 
-            return new(document with { SwarmIsSetUp = true, SwarmState = state });
+            return new(document with { SwarmSetUp = setUp with { States = state } });
         }
 
         var isOverdue = run.SinceLastStep >= run.Plan.SetUpTimeout + RunTimings.LostAfter;
@@ -227,8 +226,8 @@ internal static class RunDecisions
             return Abort(run, new(what) { Code = ProblemCode.NoQuorum }, roster);
         }
 
-        var setUpBy = left.Exists(entry => entry.Member == run.Document.SwarmSetUpBy) || run.Document.SwarmIsSetUp ? run.Document.SwarmSetUpBy : left[0].Member;
-        return new(run.Document with { Roster = roster, SwarmSetUpBy = setUpBy });
+        var needsAnother = run.Document.SwarmSetUp is null && !left.Exists(entry => entry.Member == run.Document.SwarmSetUpBy);
+        return new(run.Document with { Roster = roster, SwarmSetUpBy = needsAnother ? left[0].Member : run.Document.SwarmSetUpBy });
     }
 
     // A member that is silent for longer than its lease lasts is lost, and the others take over its slots. It counts only if the member hasn't
@@ -384,7 +383,7 @@ internal static class RunDecisions
         }
 
         var by = run.Find(document.SwarmSetUpBy!);
-        if (!document.SwarmTearsDown && by is { Record.SwarmHasSetUp: true })
+        if (document is { SwarmTearsDown: false, SwarmSetUp.HasTearDown: true } && by is not null)
         {
             // If the member that has set up the swarm is gone, any other can tear it down.
             var present = document.Active.Where(entry => run.Find(entry.Member) is { IsLost: false }).Select(entry => entry.Member).ToList();

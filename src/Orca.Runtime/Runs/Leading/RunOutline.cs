@@ -12,12 +12,9 @@ internal static class RunOutline
     {
         RunId = options.RunId,
         Swarm = options.Names.Swarm,
-        Plan = plan with
-        {
-            Warnings = document.Warnings ?? plan.Warnings,
-            IgnoredInput = document.IgnoredInput ?? plan.IgnoredInput,
-            HasGivenTarget = document.HasGivenTarget ?? plan.HasGivenTarget,
-        },
+        Plan = plan,
+        RequestsHash = document.Spec.RequestsHash,
+        Rows = document.Spec.Rows,
         Packages = [.. document.Lock.Packages.Select(package => new ReportedPackage(package.Id, package.Version, package.Sha512))],
         Drones = [.. document.FirstEntries.Where(entry => entry.State != RosterState.Dropped)
             .Select((entry, rank) => Describe(entry, rank) with { Slots = FindSlots(document, entry) })],

@@ -261,7 +261,7 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
             plan = plan with { Quorum = plan.Quorum with { Min = Math.Min(plan.Quorum.Min, all), Max = all } };
         }
 
-        return new(plan with { Seed = plan.Seed ?? newSeed() }, pinned, warnings);
+        return new(new(plan with { Seed = plan.Seed ?? newSeed() }), pinned, warnings);
     }
 }
 
@@ -297,13 +297,15 @@ internal sealed record RunRequest
 }
 
 /// <summary>A valid plan with a locked package.</summary>
-/// <param name="Plan">The plan, with a seed.</param>
+/// <param name="Spec">What the run tests. Its plan has a seed.</param>
 /// <param name="Lock">The package with its dependencies.</param>
 /// <param name="Warnings">Warnings for the report.</param>
-internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArray<string> Warnings)
+internal sealed record PreparedRun(RunSpec Spec, PackageLock Lock, ImmutableArray<string> Warnings)
 {
-    /// <summary>The plan as drones and reports get it.</summary>
-    public RunPlan Plan { get; init => field = value.WithTimedRates(); } = Plan.WithTimedRates();
+    /// <summary>The spec as drones and reports get it.</summary>
+    public RunSpec Spec { get; init => field = WithTimedRates(value); } = WithTimedRates(Spec);
+
+    public RunPlan Plan { get => Spec.Plan; init => Spec = Spec with { Plan = value }; }
 
     /// <inheritdoc cref="Show"/>
     public RunPlan ShownPlan => Show(Plan, Lock);
@@ -319,9 +321,6 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
 
     /// <summary>Whether the drones get the packages from the leader instead of a feed.</summary>
     public bool LeaderSendsPackages { get; init; }
-
-    /// <summary>The name of the current culture for the tests. Default: each drone's own.</summary>
-    public string? Culture { get; init; }
 
     /// <summary>What the host has set for the run, or null.</summary>
     public RunTerms? Terms { get; init; }
@@ -348,4 +347,6 @@ internal sealed record PreparedRun(RunPlan Plan, PackageLock Lock, ImmutableArra
 
         static string HideKeys(string path) => Credentials.Hide(path, PathKeys.FindAtStart(path));
     }
+
+    private static RunSpec WithTimedRates(RunSpec spec) => spec with { Plan = spec.Plan.WithTimedRates() };
 }

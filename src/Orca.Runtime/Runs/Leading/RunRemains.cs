@@ -9,13 +9,13 @@ internal static class RunRemains
     // More heartbeats than any member still sends, so that none of them brings its state back.
     private const long Ahead = 1L << 32;
 
-    public static RunDocument OfDocument(RunDocument last, RunPlan plan) =>
-        last.WithoutSwarmState() with { Plan = PlanFile.WriteRedacted(plan) };
+    public static RunDocument OfDocument(RunDocument last, RunSpec spec) =>
+        last with { Spec = EncodedSpec.Of(spec.WithoutSecrets()), SwarmSetUp = null };
 
     /// <summary>Replaces the records of members that have set up the swarm, or may be about to say so.</summary>
     public static IEnumerable<Register> OfMembers(RunDocument last, IEnumerable<MemberView> members) =>
         from member in members
-        where member.Name == last.SwarmSetUpBy || member.Record.SwarmState is not null
+        where member.Name == last.SwarmSetUpBy || member.Record.SwarmSetUp is not null
             || last.Find(member.Name)?.State == RosterState.Dropped
-        select new Register(member.Name, member.Version + Ahead, SwarmJson.Write(member.Record with { SwarmState = null }));
+        select new Register(member.Name, member.Version + Ahead, SwarmJson.Write(member.Record with { SwarmSetUp = null }));
 }

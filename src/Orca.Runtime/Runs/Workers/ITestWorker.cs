@@ -24,7 +24,7 @@ internal interface ITestWorker : IAsyncDisposable
     Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct);
 
     /// <summary>Runs the setup for the swarm of each test that has one.</summary>
-    Task<Outcome<SwarmSetUpResult>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct);
+    Task<Outcome<SwarmSetUp>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct);
 
     /// <summary>Runs the setup of the tests, and starts the users that the share needs at run time zero.</summary>
     Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct);
@@ -79,11 +79,6 @@ internal interface ITestWorkerFactory
     ITestWorker Create();
 }
 
-/// <summary>The result of the setup for the swarm.</summary>
-/// <param name="Any">Whether any test has one.</param>
-/// <param name="State">The returned states, by scenario.</param>
-internal sealed record SwarmSetUpResult(bool Any, ImmutableSortedDictionary<string, string> State);
-
 /// <summary>A heartbeat of the process that runs the tests.</summary>
 /// <param name="Timestamp">When it was sent.</param>
 /// <param name="IsDone">Whether the worker has finished its shares.</param>
@@ -94,20 +89,19 @@ internal sealed record WorkerHeartbeat(long Timestamp, bool IsDone, IterationPro
     public int Epoch { get; init; }
 }
 
-/// <summary>The run, plan, and package for a worker.</summary>
-internal sealed record WorkerAssignment(string RunId, string Drone, string Life, RunPlan Plan, PackageLock Lock)
+/// <summary>The run, spec, and package for a worker.</summary>
+internal sealed record WorkerAssignment(string RunId, string Drone, string Life, RunSpec Spec, PackageLock Lock)
 {
+    public RunPlan Plan => Spec.Plan;
+
     /// <summary>The drone's location. Default: none.</summary>
     public string? Location { get; init; }
 
-    /// <summary>The hosts that tests may send requests to. Default: all.</summary>
+    /// <summary>The hosts that the drone allows. Default: all.</summary>
     public TargetRules Targets { get; init; } = TargetRules.Any;
 
     /// <summary>Gets packages from the leader. Default: none, so they come from the feeds.</summary>
     public ReceivePackage? Receive { get; init; }
-
-    /// <summary>The name of the current culture in a separate process. Default: the drone's.</summary>
-    public string? Culture { get; init; }
 
     /// <summary>Asks the leader to end the load. The worker calls it on any thread, before its final snapshot. Default: nothing.</summary>
     public Action<StopRequest>? RequestStop { get; init; }
@@ -122,8 +116,8 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 /// <summary>The place of a drone among the drones of a run.</summary>
 /// <param name="Drone">Its index, and the number of drones.</param>
 /// <param name="Provisional">Its share if all drones start.</param>
-/// <param name="SwarmState">The states that the setup for the swarm returned, by scenario.</param>
-internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, ImmutableSortedDictionary<string, string> SwarmState)
+/// <param name="SwarmSetUp">The result of the setup for the swarm.</param>
+internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, SwarmSetUp SwarmSetUp)
 {
     /// <summary>How the drone replaces another, or null if it takes part from the start.</summary>
     public LateStart? Late { get; init; }

@@ -61,7 +61,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
     public async Task<Problem?> PrepareAsync(WorkerAssignment assignment, CancellationToken ct)
     {
         _assignment = assignment;
-        _mask = SecretMask.For(Plan, options.Secrets.GetValueOrDefault);
+        _mask = SecretMask.For(assignment.Spec, options.Secrets.GetValueOrDefault);
 
         var began = options.Clock.GetTimestamp();
         using var runtime = new ChildRuntime();
@@ -95,15 +95,15 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         return response.Problem;
     }
 
-    public async Task<Outcome<SwarmSetUpResult>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct)
+    public async Task<Outcome<SwarmSetUp>> SetUpSwarmAsync(DroneInfo place, CancellationToken ct)
     {
         var response = await RequestAsync(FrameKind.SetUpSwarm, request => new PlaceBody { Request = request, Index = place.Index, Count = place.Count }, ct);
-        return response.ProblemWithCode is { } problem ? problem : new SwarmSetUpResult(response.AnySwarmSetUp, response.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal));
+        return response.ProblemWithCode is { } problem ? problem : response.SwarmSetUp!;
     }
 
     public async Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct)
     {
-        _mask.AddShared(place.SwarmState!);
+        _mask.AddShared(place.SwarmSetUp.Shared);
         return (await RequestAsync(FrameKind.SetUp, Describe, ct)).ProblemWithCode;
 
         PlaceBody Describe(int request) => new()
@@ -114,7 +114,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Provisional = ShareBody.Create(place.Provisional),
             Late = place.Late,
             Locations = place.Locations,
-            SwarmState = new(place.SwarmState.ToDictionary(), StringComparer.Ordinal),
+            SwarmSetUp = place.SwarmSetUp,
         };
     }
 
@@ -219,11 +219,10 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
         Drone = _assignment.Drone,
         Life = _assignment.Life,
         Location = _assignment.Location,
-        Plan = PlanFile.Write(Plan),
+        Spec = EncodedSpec.Of(_assignment.Spec with { Culture = _assignment.Spec.Culture ?? CultureInfo.CurrentCulture.Name }),
         Lock = PackageLockJson.Write(_assignment.Lock),
         CacheFolder = Path.GetFullPath(Packages.CacheFolder),
         TestFolder = _files?.Folder,
-        Culture = _assignment.Culture ?? CultureInfo.CurrentCulture.Name,
         Secrets = NamedSecrets(),
         Targets = _assignment.Targets.Patterns,
         LogLevel = Enum.GetValues<LogLevel>().First(IsLogged),

@@ -26,7 +26,7 @@ public sealed class ProcessWorkerTests : IDisposable
     {
         await using var worker = await PrepareAsync("""{ "rate": 50, "for": "3s" }""");
         var share = new Share(0, TimeSpan.Zero, SlotSet.ForRank(0, 1));
-        Assert.Null(await worker.SetUpAsync(new(new DroneInfo(0, 1), share, ImmutableSortedDictionary<string, string>.Empty), Ct));
+        Assert.Null(await worker.SetUpAsync(new(new DroneInfo(0, 1), share, Orca.Swarm.SwarmSetUp.None), Ct));
         var start = Clock.GetTimestamp() + (Clock.TimestampFrequency / 2);
 
         worker.Start(share, start);
@@ -127,7 +127,7 @@ public sealed class ProcessWorkerTests : IDisposable
             Loggers = NullLoggerFactory.Instance,
         }).Create();
         plan = plan with { Target = target, Quorum = new(1, mostDrones, TimeSpan.Zero) };
-        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", plan, pinned), Ct));
+        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", new(plan), pinned), Ct));
         return worker;
     }
 

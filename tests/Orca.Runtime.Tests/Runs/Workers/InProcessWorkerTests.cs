@@ -52,7 +52,7 @@ public sealed class InProcessWorkerTests
             Loggers = NullLoggerFactory.Instance,
             Tests = names.ToDictionary(name => name, _ => new TestRegistration(typeof(SwarmTest), null, ServiceDescriptor.Singleton(_calls))),
         });
-        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", plan, Lock: null!), Ct));
+        Assert.Null(await worker.PrepareAsync(new("run-1", "drone", "life", new(plan), Lock: null!), Ct));
         return worker;
     }
 

@@ -140,12 +140,12 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
     private Task<Problem?> PrepareAsync(PrepareBody body, CancellationToken ct)
     {
         if (!PackageLockJson.Read(body.Lock).TryGet(out var pinned, out var problems)
-            || !PlanFile.ReadAnnounced(body.Plan).TryGet(out var plan, out problems))
+            || !body.Spec.Decode().TryGet(out var spec, out problems))
         {
             return Task.FromResult<Problem?>(problems[0]);
         }
 
-        Cultures.Use(body.Culture);
+        Cultures.Use(spec.Culture ?? "");
         _loggers = new ForwardedLoggers(body.LogLevel, log => Send(FrameCodec.EncodeJson(FrameKind.Log, log)));
         _worker = new InProcessWorker(new InProcessWorkerOptions
         {
@@ -156,7 +156,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
             OwnsProcess = true,
             TestFolder = body.TestFolder,
         });
-        var assignment = new WorkerAssignment(body.RunId, body.Drone, body.Life, plan, pinned)
+        var assignment = new WorkerAssignment(body.RunId, body.Drone, body.Life, spec, pinned)
         {
             Location = body.Location,
             Targets = new([.. body.Targets]),
@@ -168,13 +168,13 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
 
     private async Task<ResponseBody> SetUpSwarmAsync(PlaceBody body, CancellationToken ct) =>
         (await _worker!.SetUpSwarmAsync(new DroneInfo(body.Index, body.Count), ct)).TryGet(out var result, out var problems)
-            ? new ResponseBody(body.Request, null) { AnySwarmSetUp = result.Any, SwarmState = new(result.State.ToDictionary(), StringComparer.Ordinal) }
+            ? new ResponseBody(body.Request, null) { SwarmSetUp = result }
             : new ResponseBody(body.Request, problems[0]);
 
     private static WorkerPlace ToPlace(PlaceBody body) => new(
         new DroneInfo(body.Index, body.Count),
         body.Provisional!.ToShare(),
-        body.SwarmState.ToImmutableSortedDictionary(StringComparer.Ordinal))
+        body.SwarmSetUp!)
     {
         Late = body.Late,
         Locations = body.Locations,

@@ -67,10 +67,7 @@ internal sealed record ResponseBody(int Request, Problem? Problem)
 
     public ConnectionCheck? Check { get; init; }
 
-    /// <summary>Whether any test has a setup for the swarm.</summary>
-    public bool AnySwarmSetUp { get; init; }
-
-    public SortedDictionary<string, string> SwarmState { get; init; } = [];
+    public SwarmSetUp? SwarmSetUp { get; init; }
 
     /// <summary>Whether the test ended the work because the drone canceled it.</summary>
     public bool IsCanceled { get; init; }
@@ -94,10 +91,10 @@ internal sealed record PlaceBody
 
     public string?[]? Locations { get; init; }
 
-    public SortedDictionary<string, string> SwarmState { get; init; } = [];
+    public SwarmSetUp? SwarmSetUp { get; init; }
 }
 
-/// <summary>The run, plan, and package for a child. The drone has already installed the package in its cache.</summary>
+/// <summary>The run, spec, and package for a child. The drone has already installed the package in its cache.</summary>
 internal sealed record PrepareBody
 {
     public required int Request { get; init; }
@@ -110,8 +107,7 @@ internal sealed record PrepareBody
 
     public string? Location { get; init; }
 
-    /// <summary>The plan, as a plan file.</summary>
-    public required string Plan { get; init; }
+    public required EncodedSpec Spec { get; init; }
 
     /// <summary>The package lock, in the format of run documents.</summary>
     public required string Lock { get; init; }
@@ -120,9 +116,6 @@ internal sealed record PrepareBody
 
     /// <summary>The folder in which the drone has laid out the package, or null for the built-in test.</summary>
     public string? TestFolder { get; init; }
-
-    /// <summary>The name of the test's current culture. Default: the invariant one.</summary>
-    public string Culture { get; init; } = "";
 
     /// <summary>The secrets that the plan names, and no others.</summary>
     public required IReadOnlyDictionary<string, string> Secrets { get; init; }

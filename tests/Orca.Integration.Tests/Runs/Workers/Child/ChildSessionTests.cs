@@ -37,7 +37,7 @@ public sealed class ChildSessionTests
             RunId = "run-1",
             Drone = "drone",
             Life = "life",
-            Plan = Plan,
+            Spec = Orca.Swarm.EncodedSpec.Of(new(Workshop.Good(Orca.Plans.PlanFile.ReadAnnounced(Plan)))),
             Lock = PackageLockJson.Write(pinned),
             CacheFolder = shop.Cache,
             TestFolder = folder.Folder,

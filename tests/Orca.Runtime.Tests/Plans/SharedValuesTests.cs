@@ -6,20 +6,20 @@ using Orca.Tests.Simulation;
 
 namespace Orca.Tests.Plans;
 
-public sealed class SetUpValuesTests
+public sealed class SharedValuesTests
 {
     private const string Token = "S3cretOfAda";
 
-    private static RunPlan Plan => DrivenSwarm.Plan(quorum: 1);
+    private static RunSpec Run => new(DrivenSwarm.Plan(quorum: 1));
 
     [Fact]
     public void Hide_TextsOfSharedTuples_HidesThoseThatCouldBeSecrets()
     {
-        var plan = SetUpValues.With(Plan, "admin", (User: "ada", Token));
-        plan = SetUpValues.With(plan, "others", new[] { (1, 2, 3, 4, 5, 6, 7, Tokens: new[] { "S3cretOfBob" }) });
-        plan = SetUpValues.With(plan, "shop", new { Name = "Corner Shop", Owner = Tuple.Create("carol", "S3cretOfCarol") });
+        var run = With(Run, "admin", (User: "ada", Token));
+        run = With(run, "others", new[] { (1, 2, 3, 4, 5, 6, 7, Tokens: new[] { "S3cretOfBob" }) });
+        run = With(run, "shop", new { Name = "Corner Shop", Owner = Tuple.Create("carol", "S3cretOfCarol") });
 
-        var hidden = SecretMask.For(plan, _ => null).Hide($"ada {Token}, S3cretOfBob, carol S3cretOfCarol, Corner Shop");
+        var hidden = SecretMask.For(run, _ => null).Hide($"ada {Token}, S3cretOfBob, carol S3cretOfCarol, Corner Shop");
 
         Assert.Equal("ada ***, ***, carol ***, Corner Shop", hidden);
     }
@@ -29,9 +29,9 @@ public sealed class SetUpValuesTests
     {
         var orders = Enumerable.Range(1_000, 200).Select(number => (number, $"order-{number}")).ToList();
 
-        var plan = SetUpValues.With(Plan, "shop", new { orders, Token });
+        var run = With(Run, "shop", new { orders, Token });
 
-        Assert.Equal("***", SecretMask.For(plan, _ => null).Hide(Token));
+        Assert.Equal("***", SecretMask.For(run, _ => null).Hide(Token));
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class SetUpValuesTests
     {
         var accounts = Enumerable.Range(100, 60).Select(number => ($"user{number}", $"{Token}{number}")).ToList();
 
-        Assert.Equal("***", SecretMask.For(SetUpValues.With(Plan, "accounts", accounts), _ => null).Hide(accounts[^1].Item2));
+        Assert.Equal("***", SecretMask.For(With(Run, "accounts", accounts), _ => null).Hide(accounts[^1].Item2));
     }
 
     [Theory]
@@ -51,11 +51,11 @@ public sealed class SetUpValuesTests
     [InlineData("home", "home")]
     public void HideInName_SeveralSharedTexts_NamesThemUnlessAThresholdHasTheMask(string name, string expected)
     {
-        var plan = Plan with { Thresholds = [Workshop.Good(ThresholdText.Parse("open/'pay ***' p95 < 1s"))] };
-        var shared = SetUpValues.With(SetUpValues.With(plan, "first", "invoices"), "second", "open payments");
-        shared = SetUpValues.With(SetUpValues.With(shared, "token", Token), "pair", (17, "order-17"));
-        var ofLibrary = SecretMask.For(plan, _ => null);
-        ofLibrary.AddShared(SetUpValues.ParametersOf(shared));
+        RunSpec run = new(Run.Plan with { Thresholds = [Workshop.Good(ThresholdText.Parse("open/'pay ***' p95 < 1s"))] });
+        var shared = With(With(run, "first", "invoices"), "second", "open payments");
+        shared = With(With(shared, "token", Token), "pair", (17, "order-17"));
+        var ofLibrary = SecretMask.For(run, _ => null);
+        ofLibrary.AddShared(shared.Shared);
 
         Assert.All([SecretMask.For(shared, _ => null), ofLibrary], mask => Assert.Equal(expected, mask.HideInName(name)));
     }
@@ -63,9 +63,9 @@ public sealed class SetUpValuesTests
     [Fact]
     public void HideInName_OneSharedTextBesidesCredentials_AddsNoName()
     {
-        var plan = SetUpValues.With(SetUpValues.With(Plan, "tenant", "acme"), "token", Token);
+        var run = With(With(Run, "tenant", "acme"), "token", Token);
 
-        Assert.Equal("GET /***", SecretMask.For(plan, _ => null).HideInName("GET /acme"));
+        Assert.Equal("GET /***", SecretMask.For(run, _ => null).HideInName("GET /acme"));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class SetUpValuesTests
         AssertRejected(new HiddenStruct { Id = Guid.NewGuid() }, "HiddenStruct.Id");
 
         static void AssertRejected<T>(T value, string member) =>
-            Assert.Contains($"{member} isn't public", Assert.Throws<ArgumentException>(() => SharedValues.Write("order", value)).Message);
+            Assert.Contains($"{member} isn't public", Assert.Throws<ArgumentException>(() => SharedValue.Of("order", value)).Message);
     }
 
     [Fact]
@@ -124,11 +124,10 @@ public sealed class SetUpValuesTests
         Assert.Equal(9, Share<object, Dictionary<string, int>>(new { orderId = 9 })["orderId"]);
     }
 
-    private static TRead Share<T, TRead>(T value)
-    {
-        var (key, text) = SharedValues.Write("order", value);
-        return SharedValues.Read<TRead>("order", name => name == key ? text : null);
-    }
+    private static TRead Share<T, TRead>(T value) => SharedValue.Of("order", value).As<TRead>();
+
+    private static RunSpec With<T>(RunSpec run, string name, T value) =>
+        run with { Shared = run.Shared.Add(SharedValue.Of(name, value)) };
 
     private readonly record struct HiddenStruct
     {

@@ -1,22 +1,23 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Orca;
+namespace Orca.Plans;
 
-/// <summary>Writes and reads the values that a setup shares. They are private parameters, which reports leave out.</summary>
-internal static class SharedValues
+/// <summary>A value that a setup shares with the users of all drones. Reports leave it out.</summary>
+/// <param name="Name">Its name. Case doesn't matter.</param>
+/// <param name="Text">The text that was shared, or the JSON of any other value.</param>
+/// <param name="IsJson">Whether it is JSON.</param>
+internal sealed record SharedValue(string Name, string Text, bool IsJson)
 {
-    public const string TextPrefix = "orca.private:setUp:";
-    public const string JsonPrefix = "orca.private:setUpJson:";
-
-    /// <summary>Returns the parameter for a value, after proving that it reads back the same.</summary>
+    /// <summary>Writes a value, after proving that it reads back the same.</summary>
     /// <exception cref="ArgumentException">It doesn't.</exception>
-    public static (string Key, string Text) Write<T>(string name, T value)
+    public static SharedValue Of<T>(string name, T value)
     {
         ArgumentNullException.ThrowIfNull(name);
         if (value is null or string)
         {
-            return (TextPrefix + name, value as string ?? throw new ArgumentNullException(nameof(value), $"The value '{name}' is null."));
+            var text = value as string ?? throw new ArgumentNullException(nameof(value), $"The value '{name}' is null.");
+            return new(name, text, IsJson: false);
         }
 
         try
@@ -32,7 +33,7 @@ internal static class SharedValues
 
             return hidden.FindLost() is { } lost
                 ? throw new JsonException($"{lost} isn't public, so it would be lost (if users don't need it, give it [JsonIgnore])")
-                : (JsonPrefix + name, json.GetRawText());
+                : new(name, json.GetRawText(), IsJson: true);
         }
         catch (Exception e) when (e is JsonException or NotSupportedException or InvalidOperationException or ArgumentException)
         {
@@ -41,26 +42,20 @@ internal static class SharedValues
         }
     }
 
-    /// <exception cref="InvalidOperationException">No value of that name and type was shared.</exception>
-    public static T Read<T>(string name, Func<string, string?> findParameter)
+    public bool HasName(string name) => Name.Equals(name, StringComparison.OrdinalIgnoreCase);
+
+    /// <exception cref="InvalidOperationException">The value has another type.</exception>
+    public T As<T>()
     {
-        var (text, json) = (findParameter(TextPrefix + name), findParameter(JsonPrefix + name));
-        if (text is T same)
+        if (!IsJson && Text is T same)
         {
             return same;
-        }
-
-        if (text is null && json is null)
-        {
-            throw new InvalidOperationException(
-                $"No SetUp has shared a value '{name}'. Call Share in SetUp, and run the program itself: its package doesn't run SetUp. "
-                + "In a library, call it in SetUpSwarmAsync.");
         }
 
         try
         {
             var options = CreateOptions();
-            using var document = JsonDocument.Parse(json ?? JsonSerializer.Serialize(text));
+            using var document = JsonDocument.Parse(IsJson ? Text : JsonSerializer.Serialize(Text));
             var value = document.Deserialize<T>(options)!;
             RejectOtherMembers(document.RootElement, typeof(T), options);
             return value;
@@ -68,7 +63,7 @@ internal static class SharedValues
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
             throw new InvalidOperationException(
-                $"The shared value '{name}' has another type: {FirstSentence(e)}. Call FromSetUp<T> with the type that was shared.");
+                $"The shared value '{Name}' has another type: {FirstSentence(e)}. Call FromSetUp<T> with the type that was shared.");
         }
     }
 

@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Orca;
+namespace Orca.Plans;
 
 /// <summary>Notes the non-public members of the objects that are written as JSON, so that a value can be compared with its copy.</summary>
 internal sealed class HiddenState

@@ -1,12 +1,10 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 
 namespace Orca.Plans;
 
-/// <summary>Limits the <see cref="SharedValues"/> of a run, and finds the secrets among them.</summary>
-/// <remarks>
-/// Those of a program are in its plan, and those of a library in the swarm's state, so each drone and each later leader has them.
-/// </remarks>
-internal static class SetUpValues
+/// <summary>Collects the shared values of a run within their limits, and finds the secrets among them. Thread-safe.</summary>
+internal sealed class SharedValues(params ImmutableArray<SharedValue> values)
 {
     /// <summary>The most characters of JSON in all values together. 10,000 GUIDs have 390,001.</summary>
     public const int MaxJsonLength = 1_000_000;
@@ -17,62 +15,58 @@ internal static class SetUpValues
     // Each text that a run reports is searched for each secret.
     private const int MaxSecretsInValue = 100;
 
-    public static bool IsJson(string key) => key.StartsWith(SharedValues.JsonPrefix, StringComparison.Ordinal);
+    private ImmutableArray<SharedValue> _all = values;
 
-    public static bool IsKey(string key) => IsJson(key) || key.StartsWith(SharedValues.TextPrefix, StringComparison.Ordinal);
-
-    public static IEnumerable<KeyValuePair<string, string?>> ParametersOf(RunPlan plan) =>
-        plan.Parameters.Select(pair => KeyValuePair.Create(pair.Key, pair.Value.Text));
-
-    /// <inheritdoc cref="Create" path="/exception"/>
-    public static RunPlan With<T>(RunPlan plan, string name, T value)
-    {
-        var (key, text) = Create(name, value, ParametersOf(plan));
-        return plan with { Parameters = plan.Parameters.SetItem(key, new(text)) };
-    }
-
-    /// <summary>Returns the parameter for a value that is added to some parameters.</summary>
-    /// <exception cref="ArgumentException">The value can't be shared.</exception>
-    public static (string Key, string Text) Create<T>(string name, T value, IEnumerable<KeyValuePair<string, string?>> parameters)
-    {
-        var (key, text) = SharedValues.Write(name, value);
-        var others = parameters.Where(pair => pair.Value is not null && !pair.Key.Equals(key, StringComparison.OrdinalIgnoreCase)).ToList();
-        return FindFault(name, key, text, others) is { } fault ? throw new ArgumentException(fault) : (key, text);
-    }
+    public ImmutableArray<SharedValue> All => _all;
 
     /// <summary>Lists the shared texts, and those in other values that could be credentials.</summary>
-    public static IEnumerable<SharedSecret> FindSecrets(IEnumerable<KeyValuePair<string, string?>> parameters) =>
-        from pair in parameters
-        where IsKey(pair.Key) && pair.Value is not null
-        let name = pair.Key[(pair.Key.LastIndexOf(':') + 1)..]
-        from secret in IsJson(pair.Key) ? FindInJson(name, pair.Value!) : [new(pair.Value!, IsCredential(name) ? null : name)]
+    public static IEnumerable<SharedSecret> FindSecrets(IEnumerable<SharedValue> values) =>
+        from value in values
+        let label = IsCredential(value.Name) ? null : value.Name
+        from secret in value.IsJson ? FindInJson(value.Name, value.Text) : [new(value.Text, label)]
         select secret;
 
-    private static string? FindFault(string name, string key, string text, List<KeyValuePair<string, string?>> others)
+    /// <summary>Adds a value, or replaces the one with its name.</summary>
+    /// <exception cref="ArgumentException">The value can't be shared.</exception>
+    public void Add(SharedValue value) => ImmutableInterlocked.Update(ref _all, all =>
     {
+        var others = all.RemoveAll(other => other.HasName(value.Name) && other.IsJson == value.IsJson);
+        return FindFault(value, others) is { } fault ? throw new ArgumentException(fault) : others.Add(value);
+    });
+
+    /// <exception cref="InvalidOperationException">No value of that name and type was shared.</exception>
+    public T Read<T>(string name) => All.FirstOrDefault(value => value.HasName(name)) is { } found
+        ? found.As<T>()
+        : throw new InvalidOperationException(
+            $"No SetUp has shared a value '{name}'. Call Share in SetUp, and run the program itself: its package doesn't run SetUp. "
+            + "In a library, call it in SetUpSwarmAsync.");
+
+    private static string? FindFault(SharedValue value, ImmutableArray<SharedValue> others)
+    {
+        var (name, text, isJson) = value;
         if (name.Length > MaxNameLength || !NameRules.IsScenario(name))
         {
             return $"The name of a shared value needs up to {MaxNameLength} letters and digits, with '-', '_', or '.' between them.";
         }
 
-        if (!IsJson(key) && text.Length > PlanLimits.MaxTextLength)
+        if (!isJson && text.Length > PlanLimits.MaxTextLength)
         {
             return $"The value '{name}' has {text.Length} characters; the maximum is {PlanLimits.MaxTextLength}. "
                 + "Share an array or a record in place of the text, or use a data file.";
         }
 
-        if (IsJson(key) && text.Length + others.Where(pair => IsJson(pair.Key)).Sum(pair => pair.Value!.Length) > MaxJsonLength)
+        if (isJson && text.Length + others.Where(other => other.IsJson).Sum(other => other.Text.Length) > MaxJsonLength)
         {
             return $"The value '{name}' has {text.Length} characters as JSON; all shared values together can have {MaxJsonLength}. "
                 + "Share only what users need, such as the IDs.";
         }
 
-        if (others.Exists(pair => IsKey(pair.Key) && pair.Key.EndsWith($":{name}", StringComparison.OrdinalIgnoreCase)))
+        if (others.Any(other => other.HasName(name)))
         {
             return $"The value '{name}' was already shared with another type. Choose another name.";
         }
 
-        return others.Count(pair => IsKey(pair.Key)) >= MaxValues || others.Count >= PlanLimits.MaxParameters
+        return others.Length >= MaxValues
             ? $"The value '{name}' is one too many: a run can share {MaxValues}. Put several into one, or into a file."
             : null;
     }
