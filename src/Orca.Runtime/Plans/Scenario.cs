@@ -39,7 +39,10 @@ public sealed record Scenario
     /// <summary>Gets the run time at which the last stage ends.</summary>
     public TimeSpan End => StartAfter + TimeSpan.FromTicks(Load.Sum(stage => stage.Duration.Ticks));
 
-    /// <summary>Gets the number of slots that arrivals go round, or null for all. See <see cref="FewUsers"/>.</summary>
+    /// <summary>Gets the slot of the first user and arrival. See <see cref="Placement"/>.</summary>
+    internal int Shift { get; init; }
+
+    /// <summary>Gets the number of slots that arrivals go round, or null for all. See <see cref="Placement"/>.</summary>
     internal int? ArrivalSlots { get; init; }
 
     /// <summary>Gets the last second of the last <c>users</c> stage that has any. Its users are those at the scenario's end.</summary>

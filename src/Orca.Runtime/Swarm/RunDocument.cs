@@ -64,6 +64,9 @@ internal sealed record RunDocument
     /// <summary>The result of the setup for the swarm, from when it is done until the run is over; else null.</summary>
     public SwarmSetUp? SwarmSetUp { get; init; }
 
+    /// <summary>Where each scenario runs, once the setup for the swarm is done.</summary>
+    public ImmutableArray<Placement> Placements { get; init; } = [];
+
     /// <summary>For each place, how many of its members have retired from the roster; or null if none has.</summary>
     public ImmutableArray<int>? Retired { get; init; }
 

@@ -10,4 +10,10 @@ namespace Orca.Swarm;
 internal sealed record SwarmSetUp(bool HasTearDown, ImmutableSortedDictionary<string, string> States, ImmutableArray<SharedValue> Shared)
 {
     public static SwarmSetUp None { get; } = new(HasTearDown: false, ImmutableSortedDictionary<string, string>.Empty, []);
+
+    /// <summary>Whether several scenarios can have unique feeds.</summary>
+    public bool HasUniqueRows { get; init; }
+
+    /// <summary>Why the tests can't move to a spare drone, or null.</summary>
+    public string? NoSpares { get; init; }
 }

@@ -251,8 +251,7 @@ internal sealed class OracleRun
 
     private SimulatedDrone StartDrone(RunPlan plan, FeedPositions? rows, int rank, TimeSpan start)
     {
-        var state = ImmutableDictionary<string, string>.Empty;
-        plan = FewUsers.Apply(plan, FewUsers.Find(plan, new string?[Case.Drones], state));
+        plan = Placement.Apply(plan, Placement.Choose(plan, new string?[Case.Drones], hasUniqueRows: true));
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(one => one.Name)], Mask is null ? null : Mask.Hide);
         var probeDelay = Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.NoCpu, HasCongestionClock: true } full ? full.Delay : 0;
         var dispatcher = new DrivenDispatcher(_time) { HasOneThread = true, ProbeDelay = TimeSpan.FromSeconds(probeDelay) };

@@ -170,7 +170,7 @@ public sealed class ReplacementTests
     [Fact]
     public async Task Spare_TestCannotMove_StaysIdleAndTheReportSaysWhy()
     {
-        _swarm.Workers.SwarmState = _swarm.Workers.SwarmState.Add(ReplacementRules.ObstacleKey, "the test has a Unique feed");
+        _swarm.Workers.SwarmSetUp = _swarm.Workers.SwarmSetUp with { NoSpares = "the test has a Unique feed" };
 
         var report = await AssertSpareStaysIdleAsync(Begin(2));
 

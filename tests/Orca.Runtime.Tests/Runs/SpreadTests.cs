@@ -1,11 +1,8 @@
-using System.Collections.Immutable;
 using System.Runtime.Loader;
-using System.Text;
 using Orca.Execution.Engine;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers;
-using Orca.Swarm;
 using Orca.TestKit;
 using Orca.Tests.Execution;
 using Orca.Tests.Results;
@@ -16,8 +13,6 @@ namespace Orca.Tests.Runs;
 /// <summary>The scenarios of a plan together are spread evenly over the drones.</summary>
 public sealed class SpreadTests
 {
-    private static readonly ImmutableSortedDictionary<string, string> NoState = ImmutableSortedDictionary<string, string>.Empty;
-
     [Theory]
     [InlineData("users")]
     [InlineData("iterations")]
@@ -28,10 +23,10 @@ public sealed class SpreadTests
         var (drones, sizes) = (dice.Next(1, 8), Enumerable.Range(0, dice.Next(1, 9)).Select(_ => dice.Next(1, 12)).ToList());
         var plan = FakeRun.Plan([.. sizes.Select((size, i) => FakeRun.Scenario($"s{i}", Stage(kind, size)))]);
 
-        var state = ScenarioShifts.AddTo(NoState, plan, drones);
+        var placements = Placement.Choose(plan, new string?[drones], hasUniqueRows: false);
 
         var counts = Enumerable.Range(0, drones).Select(rank => SlotSet.ForRank(rank, drones))
-            .Select(slots => sizes.Select((size, i) => slots.Shift(ScenarioShifts.Read(state, $"s{i}")).CountBelow(size)).Sum()).ToList();
+            .Select(slots => sizes.Select((size, i) => slots.Shift(placements[i].Shift).CountBelow(size)).Sum()).ToList();
         Assert.Equal(sizes.Sum(), counts.Sum());
         Assert.InRange(counts.Max() - counts.Min(), 0, 1);
     });
@@ -50,8 +45,12 @@ public sealed class SpreadTests
         var test = new FakeLoadTest { Run = async (user, ct) => await Task.Delay(TimeSpan.FromSeconds(1.1), user.Context.Clock, ct) };
         await using var driven = new DrivenEngine(test, new Setting { Rank = rank, Drones = 3 }, Load.Pause(seconds: 0.2), Stage(kind, 1));
         var plan = FakeRun.Plan(FakeRun.Scenario("first", Stage(kind, 1)), driven.Plan.Scenarios[0]);
-        await using var engine = new LoadEngine(
-            driven.Options with { SwarmState = ScenarioShifts.AddTo(NoState, plan, 3), Dispatcher = new DrivenDispatcher(driven.Clock) });
+        var second = Placement.Apply(plan, Placement.Choose(plan, new string?[3], hasUniqueRows: false)).Scenarios[1];
+        await using var engine = new LoadEngine(driven.Options with
+        {
+            Tests = [driven.Options.Tests[0] with { Scenario = second }],
+            Dispatcher = new DrivenDispatcher(driven.Clock),
+        });
         Assert.Null(await engine.SetUpAsync(driven.Share, TestContext.Current.CancellationToken));
         engine.ExtendLease(long.MaxValue);
 
@@ -67,22 +66,18 @@ public sealed class SpreadTests
     }
 
     [Theory]
-    [InlineData("drone-1", "open", "open", 1)]
-    [InlineData("drone-1", "open", ScenarioShifts.UniqueRowsKey, 0)]
-    public void Leader_SecondScenario_IsShiftedUnlessRowsAreUnique(string drone, string key, string sentAs, int shift)
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public void Leader_SecondScenario_IsShiftedUnlessRowsAreUnique(bool hasUniqueRows, int shift)
     {
-        var swarm = new DrivenSwarm
-        {
-            Rewrite = sent => sent.Name.StartsWith(MemberRecord.Prefix + drone, StringComparison.Ordinal)
-                ? sent with { Value = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(sent.Value.Span).Replace(key, sentAs)) }
-                : sent,
-        };
+        var swarm = new DrivenSwarm();
+        swarm.Workers.SwarmSetUp = swarm.Workers.SwarmSetUp with { HasUniqueRows = hasUniqueRows };
         swarm.AddDrones(2);
 
         _ = swarm.Lead(DrivenSwarm.Plan(2) with { Scenarios = [FakeRun.Open("a", 1, 1), FakeRun.Open("b", 1, 1)] });
         swarm.World.Run(() => swarm.Workers.Places.Count == 2, TimeSpan.FromSeconds(10));
 
-        Assert.Equal([shift, shift], swarm.Workers.Places.Select(place => ScenarioShifts.Read(place.Place.SwarmSetUp.States, "b")));
+        Assert.Equal([shift, shift], swarm.Workers.Places.Select(place => place.Place.Placements[1].Shift));
     }
 
     [Theory]
@@ -97,8 +92,23 @@ public sealed class SpreadTests
         _ = swarm.Lead(plan);
         swarm.World.Run(() => swarm.Workers.Places.Count == 2, TimeSpan.FromSeconds(10));
 
-        var plans = swarm.Workers.Places.Select(one => FewUsers.Apply(plan, one.Place.SwarmSetUp.States));
+        var plans = swarm.Workers.Places.Select(one => Placement.Apply(plan, one.Place.Placements));
         Assert.Equal([slots, slots], plans.Select(one => one.Scenarios[0].ArrivalSlots));
+    }
+
+    [Fact]
+    public void Spare_OfAScenarioWithFewerUsersThanDrones_JoinsWithTheSamePlacement()
+    {
+        var swarm = new DrivenSwarm();
+        swarm.AddDrones(2);
+        _ = swarm.Lead(DrivenSwarm.Plan(2) with { Scenarios = [FakeRun.Open("open", 1, 60) with { MaxUsers = 1 }] });
+        swarm.World.Run(() => false, TimeSpan.FromSeconds(8));
+
+        swarm.AddDrone("spare");
+        swarm.Drones["drone-1"].Stop();
+
+        Assert.True(swarm.World.Run(() => swarm.Document.Active.Any(entry => entry.Drone == "spare"), TimeSpan.FromSeconds(30)));
+        Assert.Equal([true, true, true], swarm.Workers.Places.Select(one => Assert.Single(one.Place.Placements).HasFewUsers));
     }
 
     [Theory]

@@ -67,7 +67,7 @@ internal sealed class SimulatedWorker(SimulatedWorkers swarm) : ITestWorker
         await swarm.WhileSettingUpSwarm(drone, ct);
         return swarm.FailsToSetUpSwarm(drone) is { } problem
             ? problem
-            : new SwarmSetUp(HasTearDown: true, swarm.SwarmState.Add("open", $"state of {drone}"), []);
+            : swarm.SwarmSetUp with { States = SwarmSetUp.None.States.Add("open", $"state of {drone}") };
     }
 
     public async Task<Problem?> SetUpAsync(WorkerPlace place, CancellationToken ct)

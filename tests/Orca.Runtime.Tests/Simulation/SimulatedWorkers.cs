@@ -20,7 +20,7 @@ internal sealed class SimulatedWorkers(SimulatedTime clock) : ITestWorkerFactory
     public Dictionary<string, (DroneInfo Place, int Predecessors)> UserIds { get; } = new(StringComparer.Ordinal);
 
     /// <summary>What the setup for the swarm finds, besides the state of the scenario.</summary>
-    public ImmutableSortedDictionary<string, string> SwarmState { get; set; } = ImmutableSortedDictionary<string, string>.Empty;
+    public Orca.Swarm.SwarmSetUp SwarmSetUp { get; set; } = Orca.Swarm.SwarmSetUp.None with { HasTearDown = true };
 
     public List<WorkerAssignment> Assignments { get; } = [];
 

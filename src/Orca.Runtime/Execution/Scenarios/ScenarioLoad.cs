@@ -33,7 +33,6 @@ internal sealed class ScenarioLoad : IDisposable
         StartWatch = new(options.Mask, withDetail: Recorder.HasTranscript);
         Context = new ScenarioContext(options, test, this);
         (Drone, Late) = (options.Drone, options.Late);
-        Shift = ScenarioShifts.Read(options.SwarmState, Scenario.Name);
         var seed = options.Plan.Seed ?? 0;
         Seed = SeededRandom.Mix((ulong)seed, SeededRandom.Hash(Scenario.Name));
         Sender = SeededRandom.Mix(SeededRandom.Mix(Seed, (ulong)Drone.Index), (ulong)run.Clock.Now);
@@ -159,7 +158,7 @@ internal sealed class ScenarioLoad : IDisposable
     public LateStart? Late { get; }
 
     /// <summary>Gets the slot of the scenario's first user, and of its first arrival.</summary>
-    public int Shift { get; }
+    public int Shift => Scenario.Shift;
 
     /// <summary>Gets the schedule. The dispatcher replaces it when the load is changed.</summary>
     public ScenarioSchedule Schedule { get; private set; }

@@ -4,10 +4,9 @@ using static Orca.Plans.Schedule.ScenarioSchedule;
 namespace Orca.Plans.Schedule;
 
 /// <summary>Calculates the shares that locations really get. Slots and users are whole, so these can differ from the plan's.</summary>
-/// <param name="plan">A plan with locations.</param>
+/// <param name="plan">A plan with locations, whose scenarios have their <see cref="Placement"/>.</param>
 /// <param name="slots">The number of all slots.</param>
-/// <param name="swarmState">The states of the swarm's setup, which have the <see cref="ScenarioShifts"/>.</param>
-internal sealed class RoundedShares(RunPlan plan, int slots, IReadOnlyDictionary<string, string> swarmState)
+internal sealed class RoundedShares(RunPlan plan, int slots)
 {
     private readonly int[] _locations = SlotDeal.DealLocations(plan.Locations, slots);
 
@@ -27,15 +26,16 @@ internal sealed class RoundedShares(RunPlan plan, int slots, IReadOnlyDictionary
     /// <summary>Gets the shares of a scenario's users at their peak or, if it has fixed iterations, the shares of those.</summary>
     public ImmutableArray<LocationShare> OfUsers(Scenario scenario)
     {
-        var (blocks, shift) = (GetIterationBlocks(scenario), ScenarioShifts.Read(swarmState, scenario.Name));
-        return ToShares(Count(CountUsers(scenario), shift, user => blocks.IsEmpty ? 1 : blocks.Sum(block => CountOf(block, user))));
+        var blocks = GetIterationBlocks(scenario);
+        return ToShares(Count(CountUsers(scenario), scenario.Shift, Weigh));
+
+        long Weigh(int user) => blocks.IsEmpty ? 1 : blocks.Sum(block => CountOf(block, user));
 
         static long CountOf(IterationBlock block, int user) => user < block.Users ? block.CountOf(user, block.End) : 0;
     }
 
-    /// <summary>Gets the shares of the arrivals of a scenario with <see cref="FewUsers"/>.</summary>
-    public ImmutableArray<LocationShare> OfFewUsers(Scenario scenario) =>
-        ToShares(Count(scenario.MaxUsers, ScenarioShifts.Read(swarmState, scenario.Name), static _ => 1));
+    /// <summary>Gets the shares of the arrivals of a scenario with <see cref="Placement.HasFewUsers"/>.</summary>
+    public ImmutableArray<LocationShare> OfFewUsers(Scenario scenario) => ToShares(Count(scenario.MaxUsers, scenario.Shift, static _ => 1));
 
     private double[] Count(int numbers, int shift, Func<int, long> weigh)
     {

@@ -279,6 +279,7 @@ internal sealed partial class DroneRun(
         var place = new WorkerPlace(Place, ExpectedShare, Document.SwarmSetUp ?? SwarmSetUp.None)
         {
             Locations = membership.Plan!.Locations.IsEmpty ? null : Locations,
+            Placements = Document.Placements,
             Late = late,
         };
         return TimeLimit.RunAsync(

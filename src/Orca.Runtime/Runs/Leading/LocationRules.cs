@@ -55,9 +55,10 @@ internal static class LocationRules
             return document;
         }
 
-        var rounded = new RoundedShares(plan, slots, document.SwarmSetUp!.States);
+        var placed = Placement.Apply(plan, document.Placements);
+        var rounded = new RoundedShares(placed, slots);
         var warnings =
-            from scenario in FewUsers.Apply(plan, document.SwarmSetUp!.States).Scenarios
+            from scenario in placed.Scenarios
             let users = scenario.ArrivalSlots ?? ScenarioSchedule.CountUsers(scenario)
             where users > 0
             let shares = scenario.ArrivalSlots is null ? rounded.OfUsers(scenario) : rounded.OfFewUsers(scenario)

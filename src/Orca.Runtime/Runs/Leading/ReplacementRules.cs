@@ -18,9 +18,6 @@ namespace Orca.Runs.Leading;
 /// </remarks>
 internal static class ReplacementRules
 {
-    /// <summary>The key with which the swarm's setup says why the tests can't move to another drone.</summary>
-    public const string ObstacleKey = "(no spares)";
-
     /// <summary>Notes in the document that starts the load whether the run takes spares, or why it doesn't.</summary>
     public static RunDocument Open(RunDocument next, RunStatus run)
     {
@@ -29,7 +26,7 @@ internal static class ReplacementRules
             return next;
         }
 
-        var obstacle = next.SwarmSetUp!.States.GetValueOrDefault(ObstacleKey);
+        var obstacle = next.SwarmSetUp!.NoSpares;
         return next with { TakesSpares = obstacle is null, NoSpares = obstacle };
     }
 

@@ -122,14 +122,8 @@ internal static class RunDecisions
         var document = run.Document;
         if (run.Find(document.SwarmSetUpBy!) is { State: MemberState.SwarmSetUp, Record.SwarmSetUp: { } setUp })
         {
-            var drones = document.Active.Count();
-            var state = ScenarioShifts.AddTo(setUp.States, run.Plan, run.Plan.Locations.IsEmpty ? drones : SlotDeal.CountSlots(drones));
-            if (FewUsers.Find(run.Plan, [.. document.Active.Select(entry => entry.Location)], state) is { Count: > 0 } few)
-            {
-                state = state.SetItems(few);
-            }
-
-            return new(document with { SwarmSetUp = setUp with { States = state } });
+            var placements = Placement.Choose(run.Plan, [.. document.Active.Select(entry => entry.Location)], setUp.HasUniqueRows);
+            return new(document with { SwarmSetUp = setUp, Placements = placements });
         }
 
         var isOverdue = run.SinceLastStep >= run.Plan.SetUpTimeout + RunTimings.LostAfter;

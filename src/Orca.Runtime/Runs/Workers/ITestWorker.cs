@@ -119,6 +119,9 @@ internal sealed record WorkerAssignment(string RunId, string Drone, string Life,
 /// <param name="SwarmSetUp">The result of the setup for the swarm.</param>
 internal sealed record WorkerPlace(DroneInfo Drone, Share Provisional, SwarmSetUp SwarmSetUp)
 {
+    /// <inheritdoc cref="RunDocument.Placements"/>
+    public ImmutableArray<Placement> Placements { get; init; } = [];
+
     /// <summary>How the drone replaces another, or null if it takes part from the start.</summary>
     public LateStart? Late { get; init; }
 

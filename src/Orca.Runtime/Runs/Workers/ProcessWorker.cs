@@ -112,6 +112,7 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             Index = place.Drone.Index,
             Count = place.Drone.Count,
             Provisional = ShareBody.Create(place.Provisional),
+            Placements = place.Placements,
             Late = place.Late,
             Locations = place.Locations,
             SwarmSetUp = place.SwarmSetUp,

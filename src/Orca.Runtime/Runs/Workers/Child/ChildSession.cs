@@ -176,6 +176,7 @@ internal sealed class ChildSession(Stream output) : IAsyncDisposable
         body.Provisional!.ToShare(),
         body.SwarmSetUp!)
     {
+        Placements = body.Placements,
         Late = body.Late,
         Locations = body.Locations,
     };

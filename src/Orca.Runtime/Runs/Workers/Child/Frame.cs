@@ -87,6 +87,8 @@ internal sealed record PlaceBody
 
     public ShareBody? Provisional { get; init; }
 
+    public ImmutableArray<Placement> Placements { get; init; } = [];
+
     public LateStart? Late { get; init; }
 
     public string?[]? Locations { get; init; }
