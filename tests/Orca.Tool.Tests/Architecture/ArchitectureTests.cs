@@ -24,6 +24,14 @@ public sealed partial class ArchitectureTests
         ["Runs"] = ["Plans", "Packages", "Isolation", "Measurement", "Execution", "Swarm", "Results", "Outputs"],
     };
 
+    /// <summary>What the folder of each process may use. Leaders and drones share only the contract, and only workers run a test.</summary>
+    private static readonly Dictionary<string, string[]> Processes = new()
+    {
+        ["Leading"] = ["Plans", "Packages", "Swarm", "Measurement", "Results", "Outputs"],
+        ["Drones"] = ["Plans", "Packages", "Swarm"],
+        ["Workers"] = ["Plans", "Packages", "Swarm", "Isolation", "Measurement", "Execution", "Results", "Outputs"],
+    };
+
     /// <summary>The only subfolders that use each other: a user has requests and streams, and they report to it.</summary>
     private static readonly string[] UsersWork = ["Scenarios", "Users", "Http", "Streams", "Queues"];
 
@@ -58,6 +66,7 @@ public sealed partial class ArchitectureTests
             (["Profiles"], []),
         ],
         ["Outputs"] = [(["Views"], []), (["Files"], ["Views"]), (["Console"], ["Views"]), (["Sinks"], ["Files"])],
+        ["Runs"] = [(["Workers"], []), (["Drones"], ["Workers"]), (["Leading"], [])],
         ["Analysis"] =
         [
             (["Trends"], []),
@@ -97,6 +106,14 @@ public sealed partial class ArchitectureTests
             from use in All.Where(BreaksTheOrder)
             where !Exceptions.Contains((use.From.Type, use.To.Subfolder))
             select $"{use.From.Subfolder} → {use.To.Subfolder}: {use.Member} uses {use.To.Type}");
+
+    [Fact]
+    public void Dependencies_OfEachProcess_StayInItsFolders() =>
+        Faults.None(
+            from use in All
+            where use.From.Folder == "Runs" && use.To.Folder is not ("Runs" or Root)
+            where Processes.GetValueOrDefault(use.From.Subfolder)?.Contains(use.To.Folder) != true
+            select $"{use.From.Subfolder} → {use.To.Folder}: {use.Member} uses {use.To.Type}");
 
     /// <summary>The order of folders keeps findings away from the verdict. Facts and thresholds have some words too.</summary>
     [Fact]
