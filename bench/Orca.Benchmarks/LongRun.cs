@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Orca.Measurement;
+using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Reporting;
 
 namespace Orca.Benchmarks;

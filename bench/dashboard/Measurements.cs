@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Playwright;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
 using Orca.Tests.Dashboard;

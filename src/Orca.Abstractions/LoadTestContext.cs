@@ -23,7 +23,7 @@ public abstract class LoadTestContext
     public abstract DroneInfo Drone { get; }
 
     /// <summary>Gets this drone's location, as given with <c>--location</c>, or <see langword="null"/> if it has none.</summary>
-    public virtual string? Location => null;
+    public abstract string? Location { get; }
 
     /// <summary>Gets the result of <see cref="ISwarmSetup.SetUpSwarmAsync"/>, the same on every drone, or <see langword="null"/>.</summary>
     public abstract string? SwarmState { get; }
@@ -36,7 +36,7 @@ public abstract class LoadTestContext
 
     /// <summary>Gets a client for setups and teardowns, with the plan's target, trust, proxy, and login. Nothing measures it.</summary>
     /// <remarks>It has its own cookies, and the account of the first user. Do not dispose it.</remarks>
-    public virtual HttpClient Http => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Http)}.");
+    public abstract HttpClient Http { get; }
 
     /// <summary>Gets a handler for a client that all users share, such as that of an SDK. Disposing it does nothing.</summary>
     /// <remarks>
@@ -46,8 +46,7 @@ public abstract class LoadTestContext
     public HttpMessageHandler SharedHttpHandler => field ??= new CallerHandler(UnmeasuredHandler, ownsUnmeasured: false);
 
     /// <summary>Gets the handler behind <see cref="Http"/>.</summary>
-    protected virtual HttpMessageHandler UnmeasuredHandler =>
-        throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(UnmeasuredHandler)}.");
+    protected abstract HttpMessageHandler UnmeasuredHandler { get; }
 
     /// <summary>Gives the users of all scenarios and drones a value, which they get from <see cref="FromSetUp{T}"/>.</summary>
     /// <typeparam name="T">A type that can be written as JSON and read again, such as a record or an array.</typeparam>
@@ -55,8 +54,7 @@ public abstract class LoadTestContext
     /// <param name="value">The value. All together can have 1,000,000 characters as JSON. On a swarm, they cross Redis.</param>
     /// <remarks>Call it in <see cref="ISwarmSetup.SetUpSwarmAsync"/>.</remarks>
     /// <exception cref="ArgumentException">The name isn't valid, or the value is too large or can't be serialized.</exception>
-    public virtual void Share<T>(string name, T value) =>
-        throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Share)}.");
+    public abstract void Share<T>(string name, T value);
 
     /// <summary>Returns a text that the setup has shared, the same on every drone.</summary>
     /// <param name="name">The value's name. Case doesn't matter.</param>
@@ -82,32 +80,24 @@ public abstract class LoadTestContext
     /// <summary>Stops the run on all drones, for example when the test has used up its data. The verdict is <c>aborted</c>.</summary>
     /// <param name="reason">Why, for the first sentence of the report. Only the first reason of a run counts.</param>
     /// <remarks>It returns at once. This drone starts no further iteration, and running ones have their grace.</remarks>
-    public virtual void StopRun(string reason)
-    {
-    }
+    public abstract void StopRun(string reason);
 
     /// <summary>Passes all requests through a handler before they are measured, for example to sign them. The handler added first is the outermost.</summary>
     /// <param name="create">Creates the handler of a user. It is disposed with the user.</param>
     /// <remarks>Call it in <see cref="ILoadTest.SetUpAsync"/>.</remarks>
-    public virtual void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create)
-    {
-    }
+    public abstract void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create);
 
     /// <summary>Gives all requests to the target one bearer token, which Orca gets before the load, and renews in the background.</summary>
     /// <param name="getToken">
     /// Returns a token and how long it is valid, or null for the lifetime of a JWT. It gets a user whose requests aren't measured.
     /// </param>
     /// <remarks>Call it in <see cref="ILoadTest.SetUpAsync"/>.</remarks>
-    public virtual void UseToken(Func<VirtualUser, CancellationToken, ValueTask<(string Token, TimeSpan? Lifetime)>> getToken)
-    {
-    }
+    public abstract void UseToken(Func<VirtualUser, CancellationToken, ValueTask<(string Token, TimeSpan? Lifetime)>> getToken);
 
     /// <summary>Sends all requests to a handler instead of the network, such as that of a <c>WebApplicationFactory</c>.</summary>
     /// <param name="transport">The handler, which all users of the scenario share. Orca disposes it.</param>
     /// <remarks>Call it in <see cref="ILoadTest.SetUpAsync"/>.</remarks>
-    public virtual void UseHttpTransport(HttpMessageHandler transport)
-    {
-    }
+    public abstract void UseHttpTransport(HttpMessageHandler transport);
 
     /// <summary>Deals the rows of a <see cref="DataFeed.Unique"/> feed to the drones. Default: evenly.</summary>
     /// <param name="rows">The number of rows.</param>

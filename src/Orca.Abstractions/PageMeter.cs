@@ -44,9 +44,7 @@ public abstract class PageMeter
 
     /// <summary>Notes a value that the iteration sends as it was recorded, for the message of its failure.</summary>
     /// <param name="value">Its name and its text.</param>
-    public virtual void SentAsRecorded(string value)
-    {
-    }
+    public abstract void SentAsRecorded(string value);
 
     /// <summary>Gets or sets the visitor's local storage: an immutable value that lives as long as its cookies.</summary>
     public virtual object? Storage { get; set; }
@@ -56,15 +54,11 @@ public abstract class PageMeter
 
     /// <summary>Counts that a call is sent again as a step of its own, whose time lacks the wait before it.</summary>
     /// <param name="stepName">The step's name.</param>
-    public virtual void RepeatedCall(string stepName)
-    {
-    }
+    public abstract void RepeatedCall(string stepName);
 
     /// <summary>Counts that a page has interactive parts, for which the test has opened no circuit.</summary>
     /// <param name="address">The page's address.</param>
-    public virtual void LeftCircuit(Uri address)
-    {
-    }
+    public abstract void LeftCircuit(Uri address);
 
     /// <summary>Does nothing. The <c>Orca.Pages</c> in a test package of 2.8 calls it.</summary>
     /// <param name="kind">Unused.</param>
@@ -76,32 +70,24 @@ public abstract class PageMeter
     /// <summary>Warns that the test has tried to submit a form in a way that a browser doesn't allow.</summary>
     /// <param name="kind">A fixed text for the cause. The report has one sentence for each.</param>
     /// <param name="sentence">That sentence.</param>
-    public virtual void BlockedForm(string kind, string sentence)
-    {
-    }
+    public abstract void BlockedForm(string kind, string sentence);
 
     /// <summary>Turns the last moments of the caller's step into think time, because they have only shown that it was over.</summary>
     /// <param name="time">Their length.</param>
-    public virtual void Discount(TimeSpan time)
-    {
-    }
+    public abstract void Discount(TimeSpan time);
 
     /// <summary>Counts that a page was watched after a step that had ended by a silence.</summary>
     /// <param name="stepName">The step's name.</param>
     /// <param name="wasLate">Whether the page has changed afterwards.</param>
-    public virtual void Watched(string stepName, bool wasLate)
-    {
-    }
+    public abstract void Watched(string stepName, bool wasLate);
 
     /// <summary>Has a tab closed when the iteration ends, as think time. Outside an iteration, it does nothing.</summary>
     /// <param name="close">Closes the tab. What it throws fails the iteration.</param>
-    public virtual void CloseAfterIteration(Func<ValueTask> close)
-    {
-    }
+    public abstract void CloseAfterIteration(Func<ValueTask> close);
 
     /// <summary>Begins to trace an action of the caller's step that goes over a connection, if the run chooses it for a trace.</summary>
     /// <param name="server">The address of the connection. Only the target gets traces.</param>
-    public virtual ActionTrace? TraceAction(Uri server) => null;
+    public abstract ActionTrace? TraceAction(Uri server);
 }
 
 /// <summary>The trace of an action that is no HTTP request, such as a click on a page of Blazor Server. Tests don't use it.</summary>

@@ -13,18 +13,14 @@ public abstract class Step
 
     /// <summary>Expects error statuses for the requests that follow in this step, so that they don't count as failed.</summary>
     /// <param name="statuses">The statuses, such as 404, or 302 for a redirect to a login page.</param>
-    public virtual void Expect(params int[] statuses)
-    {
-    }
+    public abstract void Expect(params int[] statuses);
 
     /// <summary>Expects error statuses for the requests that follow in this step, so that they don't count as failed.</summary>
     /// <param name="statuses">
     /// A status such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>; <c>timeout</c> for a request that is canceled or times out;
     /// <c>no-response</c> for any missing or broken response; or <c>graphql</c> for GraphQL errors.
     /// </param>
-    public virtual void Expect(params string[] statuses)
-    {
-    }
+    public abstract void Expect(params string[] statuses);
 
     /// <summary>Marks this step and its iteration as failed, without throwing. Only the first failure of a step counts.</summary>
     /// <param name="kind">The error kind that the report counts: a fixed text such as <c>empty-basket</c>, without data.</param>

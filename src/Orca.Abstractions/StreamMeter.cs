@@ -4,9 +4,6 @@ namespace Orca;
 /// <remarks>One caller may send while another receives. Only the first end counts.</remarks>
 public abstract class StreamMeter : IDisposable
 {
-    /// <summary>Gets a meter that measures nothing.</summary>
-    internal static StreamMeter None { get; } = new Unmeasured();
-
     /// <summary>Counts a message that was sent.</summary>
     /// <param name="bytes">Its size, if it is known.</param>
     public abstract void Sent(long bytes = 0);
@@ -29,29 +26,4 @@ public abstract class StreamMeter : IDisposable
 
     /// <inheritdoc/>
     public abstract void Dispose();
-
-    private sealed class Unmeasured : StreamMeter
-    {
-        public override void Sent(long bytes = 0)
-        {
-        }
-
-        public override void Received(long bytes = 0)
-        {
-        }
-
-        public override StreamMeter Part(string name) => this;
-
-        public override void End()
-        {
-        }
-
-        public override void Fail(string kind, string? message = null)
-        {
-        }
-
-        public override void Dispose()
-        {
-        }
-    }
 }

@@ -43,7 +43,7 @@ public abstract class VirtualUser
     /// Orca creates the scope at its first use, and disposes it after the iteration, outside the measured time. In the user's start and
     /// stop, it is one scope that lasts until the user has stopped.
     /// </remarks>
-    public virtual IServiceProvider Services => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Services)}.");
+    public abstract IServiceProvider Services { get; }
 
     /// <summary>Gets this user's HTTP client, which measures every request. It has its own cookies, the target as the base address, and a timeout (default: 30 s).</summary>
     /// <remarks>
@@ -54,7 +54,7 @@ public abstract class VirtualUser
 
     /// <summary>Gets the handler that measures this user's requests, for a gRPC channel, SignalR, or another client.</summary>
     /// <remarks>It has the cookies, connections, and timeout of <see cref="Http"/>. Disposing it does nothing.</remarks>
-    public virtual HttpMessageHandler HttpHandler => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(HttpHandler)}.");
+    public abstract HttpMessageHandler HttpHandler { get; }
 
     /// <summary>
     /// Gets the handler for the requests that carry a stream whose messages a client counts with <see cref="OpenStream"/>.
@@ -66,38 +66,32 @@ public abstract class VirtualUser
     public virtual HttpMessageHandler StreamHandler => HttpHandler;
 
     /// <summary>Gets this user's cookies.</summary>
-    public virtual UserCookies Cookies => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(Cookies)}.");
+    public abstract UserCookies Cookies { get; }
 
     /// <summary>Gets what a client for pages needs from this user's run.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public virtual PageMeter PageMeter => throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(PageMeter)}.");
+    public abstract PageMeter PageMeter { get; }
 
     /// <summary>Gets where the HTTP clients that users share find the one that calls them.</summary>
     protected static AsyncLocal<VirtualUser?>? HttpCaller => CallerHandler.Caller;
 
     /// <summary>Expects error statuses for the requests that follow in this iteration, so that they don't count as failed.</summary>
     /// <param name="statuses">The statuses, such as 404, or 302 for a redirect to a login page.</param>
-    public virtual void Expect(params int[] statuses)
-    {
-    }
+    public abstract void Expect(params int[] statuses);
 
     /// <summary>Expects error statuses for the requests that follow in this iteration, so that they don't count as failed.</summary>
     /// <param name="statuses">
     /// A status such as <c>404</c>, <c>5xx</c>, or <c>grpc:NotFound</c>; <c>timeout</c> for a request that is canceled or times out;
     /// <c>no-response</c> for any missing or broken response; or <c>graphql</c> for GraphQL errors.
     /// </param>
-    public virtual void Expect(params string[] statuses)
-    {
-    }
+    public abstract void Expect(params string[] statuses);
 
     /// <summary>Sets the account with which this user logs in from now on, by the scheme in the plan's <c>http.auth</c>.</summary>
     /// <param name="name">The account's name, such as <c>ada</c>, <c>CORP\ada</c>, or <c>ada@CORP.EXAMPLE</c>.</param>
     /// <param name="password">Its password.</param>
     /// <remarks>A change keeps the user's cookies. Except with OAuth 2, it closes its connections.</remarks>
     /// <exception cref="InvalidOperationException">The plan has no <c>http.auth</c>.</exception>
-    public virtual void UseAccount(string name, string password)
-    {
-    }
+    public abstract void UseAccount(string name, string password);
 
     /// <summary>Gets a bearer token for this user's requests to the target, and renews it in the background until the user stops.</summary>
     /// <param name="getToken">
@@ -106,14 +100,12 @@ public abstract class VirtualUser
     /// </param>
     /// <param name="ct">The token of the start.</param>
     /// <remarks>Call it in the user's start. The wait counts in no measured time.</remarks>
-    public virtual ValueTask UseTokenAsync(
-        Func<VirtualUser, CancellationToken, ValueTask<(string Token, TimeSpan? Lifetime)>> getToken, CancellationToken ct) => default;
+    public abstract ValueTask UseTokenAsync(
+        Func<VirtualUser, CancellationToken, ValueTask<(string Token, TimeSpan? Lifetime)>> getToken, CancellationToken ct);
 
     /// <summary>Counts the user's next request under an endpoint of your choice, instead of the one that follows from its address.</summary>
     /// <param name="endpoint">A fixed text, such as <c>GET /users/{name}</c>.</param>
-    public virtual void NameNextRequest(string endpoint)
-    {
-    }
+    public abstract void NameNextRequest(string endpoint);
 
     /// <summary>Runs and times an action as a step. If it throws, the step fails, with the exception's type as the error kind, and the exception is rethrown.</summary>
     /// <param name="name">The step's name.</param>
@@ -167,9 +159,7 @@ public abstract class VirtualUser
 
     /// <summary>Stops the user after this iteration, and starts it again before its next one. Call it when a connection or session is lost.</summary>
     /// <remarks>The user keeps its ID. Its state is disposed, and <see cref="Http"/> is a new client without cookies. A call outside an iteration does nothing.</remarks>
-    public virtual void Restart()
-    {
-    }
+    public abstract void Restart();
 
     /// <summary>Adds to a custom counter. The report shows the sum over the swarm.</summary>
     /// <param name="metric">The counter's name.</param>
@@ -222,9 +212,8 @@ public abstract class VirtualUser
     /// <param name="address">The address, which may be relative to the target.</param>
     /// <param name="configure">Sets subprotocols, compression, or further headers.</param>
     /// <param name="ct">The token of the start or the iteration.</param>
-    public virtual Task<UserSocket> ConnectWebSocketAsync(
-        string address, Action<ClientWebSocketOptions>? configure, CancellationToken ct) =>
-        throw new NotSupportedException($"{GetType().Name} doesn't override {nameof(ConnectWebSocketAsync)}.");
+    public abstract Task<UserSocket> ConnectWebSocketAsync(
+        string address, Action<ClientWebSocketOptions>? configure, CancellationToken ct);
 
     /// <summary>Begins to measure a stream that Orca can't see by itself.</summary>
     /// <param name="name">The stream's name: a fixed text.</param>
@@ -232,7 +221,7 @@ public abstract class VirtualUser
     /// The client, if the stream is a whole connection. Orca then disposes it when the user stops. If the connection is lost, one
     /// iteration fails, and the user starts again after a pause.
     /// </param>
-    public virtual StreamMeter OpenStream(string name, IAsyncDisposable? connection = null) => StreamMeter.None;
+    public abstract StreamMeter OpenStream(string name, IAsyncDisposable? connection = null);
 
     /// <summary>Only receives, until the plan no longer wants the user. That is think time, and the messages decide the verdict.</summary>
     /// <param name="ct">The iteration's token.</param>
@@ -252,19 +241,15 @@ public abstract class VirtualUser
     /// Returns a short text to put into a message. Its receivers pass it to <see cref="Received"/>, also on other drones.
     /// </summary>
     /// <param name="channel">The name in <c>delivery.chat.p99</c>: at most 40 ASCII letters, digits, hyphens, and underscores.</param>
-    public virtual string Stamp(string channel) => channel;
+    public abstract string Stamp(string channel);
 
     /// <summary>Says that a message of a declared queue wasn't accepted, as after a 429, so that nobody waits for it.</summary>
     /// <param name="stamp">The <see cref="Stamp"/>, or a text that contains it.</param>
-    public virtual void Withdraw(string stamp)
-    {
-    }
+    public abstract void Withdraw(string stamp);
 
     /// <summary>Records the delay of a message with a <see cref="Stamp"/>, and finds those lost, repeated, or out of order.</summary>
     /// <param name="message">The stamp, or a text that contains it.</param>
-    public virtual void Received(string? message)
-    {
-    }
+    public abstract void Received(string? message);
 
     /// <summary>Gets the number of this user's next row of a <see cref="DataFeed.Unique"/> feed. Default: a new row.</summary>
     /// <param name="feed">The feed.</param>
@@ -274,7 +259,5 @@ public abstract class VirtualUser
     /// <summary>Notes the row that a feed has given this user, so that the report can name the account of a refused log-in.</summary>
     /// <param name="row">The number of the row, from 1.</param>
     /// <param name="file">The data file, or <see langword="null"/> if the rows didn't come straight from one.</param>
-    protected internal virtual void NoteRow(int row, string? file)
-    {
-    }
+    protected internal abstract void NoteRow(int row, string? file);
 }

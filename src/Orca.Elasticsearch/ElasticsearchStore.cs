@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Orca.Elasticsearch;
 
 /// <summary>Sets up Elasticsearch and Kibana, and stores documents that runs have left.</summary>
-public static class ElasticsearchStore
+internal static class ElasticsearchStore
 {
     /// <summary>Creates or updates the templates, data streams, and index of a swarm. If the options name Kibana, imports the dashboards, too. Repeating it changes nothing.</summary>
     /// <param name="options">The options.</param>
@@ -12,7 +12,6 @@ public static class ElasticsearchStore
     /// <returns>What was done, one sentence on each line; or the problem.</returns>
     public static async Task<Outcome<string>> SetUpAsync(ElasticsearchOptions options, string swarm, CancellationToken ct)
     {
-        ArgumentNullException.ThrowIfNull(options);
         if (options.Validate() is { Count: > 0 } problems)
         {
             return problems.ToImmutableArray();
@@ -38,7 +37,6 @@ public static class ElasticsearchStore
     /// <returns>What was done, one sentence on each line; or why documents are left.</returns>
     public static async Task<Outcome<string>> ReplayAsync(ElasticsearchOptions options, string folder, CancellationToken ct)
     {
-        ArgumentNullException.ThrowIfNull(options);
         if (options.Validate() is { Count: > 0 } problems)
         {
             return problems.ToImmutableArray();

@@ -67,7 +67,7 @@ public interface IOrcaRunner
     Task<Outcome<OrcaRun>> StopAsync(string id, ClaimsPrincipal user, string reason, CancellationToken cancellationToken = default) =>
         throw NotImplemented();
 
-    /// <summary>Changes the load of any run of the swarm for a user, as <see cref="OrcaRun.ChangeLoadAsync"/> does.</summary>
+    /// <summary>Changes the load of any run of the swarm for a user, on all drones a few seconds from now.</summary>
     /// <param name="id">The run's ID.</param>
     /// <param name="user">Who changes it.</param>
     /// <param name="scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>

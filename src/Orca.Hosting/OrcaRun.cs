@@ -123,13 +123,33 @@ public sealed class OrcaRun
         Stop(new StopRequest(reason, Interrupted: false));
     }
 
-    /// <summary>Changes the load of a scenario on all drones at the same run time, a few seconds from now. The report shows the change.</summary>
+    /// <summary>Changes the arrival rate of a scenario, on all drones a few seconds from now.</summary>
+    /// <param name="scenario">The scenario's name.</param>
+    /// <param name="perSecond">The iterations per second of the whole swarm. 0 pauses the scenario.</param>
+    /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    public Task<Outcome<LoadChange>> ChangeRateAsync(string scenario, decimal perSecond, CancellationToken cancellationToken = default) =>
+        ChangeLoadAsync(scenario, $"{ValueText.Format(perSecond)}/s", ByHost, cancellationToken);
+
+    /// <summary>Changes the number of virtual users of a scenario, on all drones a few seconds from now.</summary>
+    /// <param name="scenario">The scenario's name.</param>
+    /// <param name="users">The users of the whole swarm. 0 pauses the scenario.</param>
+    /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    public Task<Outcome<LoadChange>> ChangeUsersAsync(string scenario, int users, CancellationToken cancellationToken = default) =>
+        ChangeLoadAsync(scenario, $"{users} users", ByHost, cancellationToken);
+
+    /// <summary>Returns a scenario to the load of its plan, on all drones a few seconds from now.</summary>
+    /// <param name="scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>
+    /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    public Task<Outcome<LoadChange>> RestoreLoadAsync(string scenario, CancellationToken cancellationToken = default) =>
+        ChangeLoadAsync(scenario, ManualLoad.Planned, ByHost, cancellationToken);
+
+    /// <summary>Changes the load of a scenario on all drones at the same run time, a few seconds from now.</summary>
     /// <param name="scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>
     /// <param name="load">The load of the whole swarm, such as <c>800/s</c>, <c>200 users</c>, <c>pause</c>, or <c>planned</c>.</param>
     /// <param name="by">Who changes the load, and why.</param>
     /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
     /// <returns>The change with its run time, or why the load can't be changed.</returns>
-    public async Task<Outcome<LoadChange>> ChangeLoadAsync(string scenario, string load, string by, CancellationToken cancellationToken = default)
+    internal async Task<Outcome<LoadChange>> ChangeLoadAsync(string scenario, string load, string by, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(scenario);
         ArgumentNullException.ThrowIfNull(load);
@@ -139,26 +159,6 @@ public sealed class OrcaRun
                 .SendAsync(scenario, load, by, cancellationToken).ConfigureAwait(false)
             : new Problem("The run hasn't started yet.") { Advice = "Try again when its drones are ready." };
     }
-
-    /// <summary>Changes the arrival rate of a scenario, as <see cref="ChangeLoadAsync"/> does.</summary>
-    /// <param name="scenario">The scenario's name.</param>
-    /// <param name="perSecond">The iterations per second of the whole swarm. 0 pauses the scenario.</param>
-    /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
-    public Task<Outcome<LoadChange>> ChangeRateAsync(string scenario, decimal perSecond, CancellationToken cancellationToken = default) =>
-        ChangeLoadAsync(scenario, $"{ValueText.Format(perSecond)}/s", ByHost, cancellationToken);
-
-    /// <summary>Changes the number of virtual users of a scenario, as <see cref="ChangeLoadAsync"/> does.</summary>
-    /// <param name="scenario">The scenario's name.</param>
-    /// <param name="users">The users of the whole swarm. 0 pauses the scenario.</param>
-    /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
-    public Task<Outcome<LoadChange>> ChangeUsersAsync(string scenario, int users, CancellationToken cancellationToken = default) =>
-        ChangeLoadAsync(scenario, $"{users} users", ByHost, cancellationToken);
-
-    /// <summary>Returns a scenario to the load of its plan, as <see cref="ChangeLoadAsync"/> does.</summary>
-    /// <param name="scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>
-    /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
-    public Task<Outcome<LoadChange>> RestoreLoadAsync(string scenario, CancellationToken cancellationToken = default) =>
-        ChangeLoadAsync(scenario, ManualLoad.Planned, ByHost, cancellationToken);
 
     internal void Stop(StopRequest request)
     {

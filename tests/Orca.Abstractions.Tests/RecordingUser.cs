@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using Orca.TestKit;
 
 namespace Orca.Tests;
 
 /// <summary>A virtual user that runs steps at once and notes which form was called.</summary>
-internal sealed class RecordingUser(long id = 0, long iteration = 0, int seed = 0, DroneInfo? drone = null) : VirtualUser
+internal sealed class RecordingUser(long id = 0, long iteration = 0, int seed = 0, DroneInfo? drone = null) : PartialUser
 {
     private readonly RecordingStep _step = new();
 
@@ -83,10 +84,14 @@ internal sealed class RecordingUser(long id = 0, long iteration = 0, int seed = 
 
         public override HttpClient Http => throw new NotSupportedException();
 
+        public override void Expect(params int[] statuses) => throw new NotSupportedException();
+
+        public override void Expect(params string[] statuses) => throw new NotSupportedException();
+
         public override void Fail(string kind, string? message = null) => throw new NotSupportedException();
     }
 
-    private sealed class DroneContext(DroneInfo drone) : LoadTestContext
+    private sealed class DroneContext(DroneInfo drone) : PartialContext
     {
         public override string RunId => throw new NotSupportedException();
 

@@ -9,6 +9,9 @@ public sealed class ActionTests
     [Fact]
     public Task PublicApi_AsBuilt_MatchesSnapshot() => Verify(PublicApi.Of(typeof(BlazorUsers).Assembly));
 
+    [Fact]
+    public Task PublicApi_OfSignalR_MatchesSnapshot() => Verify(PublicApi.Of(typeof(HubUsers).Assembly));
+
     [Theory]
     [InlineData(Mode.PerPage, "/counter")]
     [InlineData(Mode.Global, "/counter", Traits = ["Duration", "Slow"])]

@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Orca.Analysis.Trends;
 using Orca.Hosting;
 using Orca.Hosting.History;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 
 namespace Orca.Tests.Dashboard;

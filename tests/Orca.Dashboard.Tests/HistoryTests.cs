@@ -5,9 +5,9 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Orca.Dashboard.Pages;
 using Orca.Hosting.History;
+using Orca.Outputs.Files;
 using Orca.Outputs.Files.Page;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Stored;
 using Orca.TestKit;
 

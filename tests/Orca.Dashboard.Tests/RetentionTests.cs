@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Orca.Hosting;
-using Orca.Results.Files;
+using Orca.Outputs.Files;
 using Orca.TestKit;
 
 namespace Orca.Tests.Dashboard;

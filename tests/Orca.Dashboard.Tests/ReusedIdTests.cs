@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Orca.Hosting;
 using Orca.Hosting.History;
+using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 
 namespace Orca.Tests.Dashboard;

@@ -81,7 +81,7 @@ public sealed class CompareCommandTests : IDisposable
         Assert.InRange(StoredRun.ListAlike(_folder.Path, good).Count(), 0, 1);
         if (RunReportJson.Read(report.ToJsonString()).TryGet(out var odd, out _))
         {
-            var answer = new ComparisonAnswer(RunComparison.Of([good], [odd]));
+            var answer = new ComparisonAnswer(ComparisonJudge.Compare([good], [odd]));
             Assert.DoesNotContain("NaN", answer.ToJson() + AnswerText.ToMarkdown(answer) + answer.ToHtml().Split("<script>")[0]);
         }
 

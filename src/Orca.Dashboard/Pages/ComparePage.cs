@@ -15,7 +15,7 @@ internal static class ComparePage
     public static IResult Show(Visit visit, List<RunReport> runs)
     {
         var (by, baseline, candidate) = Split(runs);
-        var comparison = RunComparison.Of(baseline, candidate);
+        var comparison = ComparisonJudge.Compare(baseline, candidate);
         var hint =
             runs.Count == 2 ? "For a firmer judgment, run each several times in turn, and tick all those runs." : $"divided by {by}";
         return new PageFrame(visit, comparison.Sentence) { Name = "Comparison" }.Show(page =>

@@ -2,7 +2,6 @@ using Orca.Analysis.Trends;
 using Orca.Outputs.Files;
 using Orca.Outputs.Files.Page;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Stored;
 
 namespace Orca.Hosting.History;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 
 namespace Orca.Hosting.History;
 

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Orca.Outputs.Console;
 using Orca.Results;
-using Orca.Results.Console;
 
 namespace Orca.Hosting.Live;
 

@@ -276,10 +276,13 @@ public sealed partial class LoadTest
         return this;
     }
 
-    /// <inheritdoc cref="RunPlanBuilder.Traces"/>
+    /// <summary>Makes requests to the target carry a sampled <c>traceparent</c> header: up to 50 a second in the swarm.</summary>
+    /// <param name="link">The address of a trace in your viewer, such as <c>https://jaeger.example/trace/{id}</c>. Default: none.</param>
     public LoadTest Traces(string? link = null) => Plan(plan => plan.Traces(link));
 
-    /// <inheritdoc cref="RunPlanBuilder.Queue"/>
+    /// <summary>Declares that each stamped message of a channel must reach one receiver. Orca then accounts for every message.</summary>
+    /// <param name="name">The channel, as <c>user.Stamp</c> gets it.</param>
+    /// <param name="wait">How long a message is awaited before it counts as lost: 100 ms to 30 minutes.</param>
     public LoadTest Queue(string name, TimeSpan wait) => Plan(plan => plan.Queue(name, wait));
 
     /// <summary>Sets the plan's other settings, such as warm-up, seed, and tags.</summary>

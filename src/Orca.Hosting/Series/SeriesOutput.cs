@@ -3,7 +3,6 @@ using Orca.Analysis.Answers;
 using Orca.Outputs.Console;
 using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Results.Text;
 
 namespace Orca.Hosting.Series;

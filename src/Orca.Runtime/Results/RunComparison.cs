@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Orca.Analysis.Comparing;
 using Orca.Plans;
 
 namespace Orca.Results;
@@ -84,21 +83,6 @@ public sealed record RunComparison
     [JsonInclude]
     internal IEnumerable<string> CandidateRuns => Candidate.Select(run => run.RunId);
 
-    /// <summary>Compares runs of one plan. A finding on times takes four runs on each side, best made in turn.</summary>
-    /// <param name="baseline">The runs of the baseline.</param>
-    /// <param name="candidate">The runs of the new build.</param>
-    /// <param name="tolerance">The smallest difference that matters. Default: 10% and 1 ms.</param>
-    public static RunComparison Of(IEnumerable<RunReport> baseline, IEnumerable<RunReport> candidate, Tolerance? tolerance = null) =>
-        ComparisonJudge.Judge(new([.. baseline], [.. candidate], tolerance ?? new()), earlier: []);
-
-    /// <summary>Puts the figures of any two runs side by side, without judging them.</summary>
-    /// <param name="first">The run that takes the place of the baseline.</param>
-    /// <param name="second">The other run.</param>
-    public static RunComparison SideBySide(RunReport first, RunReport second) => ComparisonJudge.Describe(new([first], [second], new()));
-
-    /// <summary>Writes the comparison as one page, with the charts of both sides over each other.</summary>
-    public string ToHtml() => new ComparisonAnswer(this).ToHtml();
-
     /// <summary>Adds warnings, also to the end of the sentence, where programs read them. Skips nulls.</summary>
     internal RunComparison Warn(params IEnumerable<string?> warnings)
     {
@@ -110,7 +94,7 @@ public sealed record RunComparison
 /// <summary>What a comparison found. If several apply, the last one up to <see cref="NotComparable"/> wins. The others are about counted work.</summary>
 public enum Finding
 {
-    /// <summary>The figures only stand side by side.</summary>
+    /// <summary>The figures weren't compared.</summary>
     NotJudged,
 
     /// <summary>Any difference is within the tolerance.</summary>

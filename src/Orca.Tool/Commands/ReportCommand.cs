@@ -1,9 +1,8 @@
 using System.CommandLine;
 using Orca.Hosting.Commands;
+using Orca.Outputs.Console;
 using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
 using Orca.Tool.Reports;
 
 namespace Orca.Tool.Commands;

@@ -8,8 +8,6 @@ using Orca.Hosting.Live;
 using Orca.Outputs.Console;
 using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Console;
-using Orca.Results.Files;
 using Orca.Swarm;
 using Orca.Tool.Servers;
 

@@ -1,7 +1,6 @@
 using Orca.Analysis.Comparing;
 using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 
 namespace Orca.Tool.Reports;
 

@@ -1,7 +1,7 @@
 using Orca.Analysis.Comparing;
 using Orca.Hosting;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 
 namespace Orca.Tool.Reports;
 

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
+using Orca.Hosting.Live;
+using Orca.Outputs.Console;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Tests.Results;
-using Orca.Hosting.Live;
 
 namespace Orca.Tests.Hosting.Live;
 

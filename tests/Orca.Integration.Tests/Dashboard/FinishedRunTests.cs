@@ -1,6 +1,6 @@
 using Microsoft.Playwright;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
 using Orca.Tests.Results;

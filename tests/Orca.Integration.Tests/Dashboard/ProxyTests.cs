@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
-using Orca.Results.Files;
+using Orca.Outputs.Files;
 using Orca.TestKit;
 using Orca.TestKit.Servers;
 using Orca.Tests.Results;

@@ -1,8 +1,8 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Orca.Elasticsearch;
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 using Orca.Tests.Dashboard;
 using Orca.Tests.Runs;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Orca.Measurement.Histograms;
+using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 
 namespace Orca.Tests.Results;

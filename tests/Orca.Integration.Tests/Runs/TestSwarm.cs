@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
+using Orca.Outputs.Files;
 using Orca.Packages;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Runs.Drones;
 using Orca.Runs.Leading;
 using Orca.Runs.Workers;

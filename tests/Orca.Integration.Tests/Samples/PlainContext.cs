@@ -2,11 +2,12 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Orca.TestKit;
 
 namespace Orca.Tests.Samples;
 
 /// <summary>A scenario with no run behind it.</summary>
-internal sealed class PlainContext(Uri target, params (string Key, string Value)[] parameters) : LoadTestContext
+internal sealed class PlainContext(Uri target, params (string Key, string Value)[] parameters) : PartialContext
 {
     public override string RunId => "none";
 

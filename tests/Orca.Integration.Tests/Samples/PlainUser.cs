@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
+using Orca.TestKit;
 
 namespace Orca.Tests.Samples;
 
 /// <summary>A user with no engine behind it: it runs steps as they are and keeps the checks.</summary>
-internal sealed class PlainUser(LoadTestContext context, Uri target) : VirtualUser, IDisposable
+internal sealed class PlainUser(LoadTestContext context, Uri target) : PartialUser, IDisposable
 {
     private readonly HttpClient _http = new() { BaseAddress = target };
 

@@ -39,6 +39,7 @@ public sealed partial class SourceTests
     public void Namespaces_InLibraries_MatchTheFolders() =>
         Faults.None(
             from file in Files("src")
+            where !file.Contains("/Compatibility/", StringComparison.Ordinal) // These keep the namespaces of Orca 1.0.
             let expected = NamespaceOf(file)
             let actual = Namespaces().Matches(Text(file)).Select(match => match.Groups["name"].Value).ToArray()
             where !IsForOneFile(file) && !IsForOtherType(file) && (actual.Length != 1 || actual[0] != expected)
@@ -74,10 +75,6 @@ public sealed partial class SourceTests
         var root = parts[1] is "Orca.Abstractions" or "Orca.Runtime" or "Shared" ? "Orca" : parts[1];
         return string.Join('.', [root, .. parts[2..^1]]);
     }
-
-    // Public types keep the namespace that they were released in.
-    private static bool IsReleasedOutput(string file) => file is "src/Orca.Runtime/Outputs/Console/ConsoleSink.cs"
-        or "src/Orca.Runtime/Outputs/Files/FilesSink.cs" or "src/Orca.Runtime/Outputs/Files/ReportFolder.cs";
 
     // Extension methods are in the namespace of the type that they extend, where a user finds them.
     private static bool IsForOtherType(string file) => file is "src/Orca.Aspire/OrcaAspireExtensions.cs" or "src/Orca.Dashboard/OrcaDashboardExtensions.cs" or "src/Orca.Elasticsearch/OrcaElasticsearchExtensions.cs"

@@ -177,7 +177,7 @@ public sealed class ClientExampleTests
     {
         var run = CallTwoHosts(new());
 
-        var comparison = RunComparison.Of([run.Run(run.Plan)], [run.Run(run.Plan with { Target = new("http://new.test/") })]);
+        var comparison = ComparisonJudge.Compare([run.Run(run.Plan)], [run.Run(run.Plan with { Target = new("http://new.test/") })]);
 
         Assert.Contains("No measured request went to the target new.test.", comparison.Sentence);
         Assert.Equal(ExitCode.Invalid, comparison.ExitCode);

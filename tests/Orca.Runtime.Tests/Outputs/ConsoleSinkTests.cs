@@ -2,7 +2,6 @@ using System.Text;
 using Orca.Outputs.Console;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Console;
 using Orca.Tests.Results;
 
 namespace Orca.Tests.Outputs;

@@ -1,7 +1,6 @@
 using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Tests.Results;
 
 namespace Orca.Tests.Outputs;

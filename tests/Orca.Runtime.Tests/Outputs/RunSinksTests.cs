@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Orca.Outputs.Files;
 using Orca.Outputs.Sinks;
 using Orca.Plans;
 using Orca.Results;
@@ -140,7 +141,7 @@ public class RunSinksTests
             var blocked = Path.Combine(root.FullName, "file");
             await File.WriteAllTextAsync(blocked, "", Token);
             await using var sinks = new RunSinks(
-                [new RecordingSink("other"), new Orca.Results.Files.FilesSink(root.FullName), new Orca.Results.Files.FilesSink(blocked)], _clock);
+                [new RecordingSink("other"), new FilesSink(root.FullName), new FilesSink(blocked)], _clock);
 
             var (report, problems) = await sinks.StoreAsync(Report() with { Folder = null }, Token);
 

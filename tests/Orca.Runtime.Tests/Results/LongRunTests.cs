@@ -1,5 +1,5 @@
+using Orca.Outputs.Files;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Merging;
 using Orca.TestKit;
 

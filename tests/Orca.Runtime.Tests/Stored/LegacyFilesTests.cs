@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Orca.Outputs.Files;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.TestKit;
 
 namespace Orca.Tests.Stored;

@@ -80,10 +80,6 @@ public sealed partial class ArchitectureTests
     /// <summary>Types that use a subfolder against the order. This list may only get shorter.</summary>
     private static readonly (string Type, string Uses)[] Exceptions =
     [
-        // Its released methods compare runs, and write the page.
-        ("RunComparison", "Answers"),
-        ("RunComparison", "Comparing"),
-
         // A stored page contains a report, so a context of its own would generate all code for reports again.
         ("ReportJsonContext", "Files"),
 
@@ -195,9 +191,6 @@ public sealed partial class ArchitectureTests
         {
             // A load test in one file needs only 'using Orca;'.
             ["Orca"] => new(type.Name == "Load" ? "Plans" : Root, Root, type.Name),
-
-            // Public types keep the namespace that they were released in.
-            ["Orca", "Results", ("Files" or "Console") and var released] => new("Outputs", released, type.Name),
             ["Orca", var folder, .. var below] => new(folder, below.FirstOrDefault(Root), type.Name),
             _ => null,
         };

@@ -68,7 +68,7 @@ keep_busy() { for _ in 1 2 3 4; do nice -n "${BUSY_NICENESS:-0}" bash -c 'while 
 
 # Every fourth stored run has a new process, so some are cold and some are warm. Each is the baseline of each other one.
 check_equal() {
-  local one
+  local one other findings
   keep_busy
   visit "${everything[@]}"
   for one in {0..10}; do
@@ -77,8 +77,17 @@ check_equal() {
   done
   stop_jobs
   begin equal
-  in_xunit EqualBuilds
-  cat "$reports/equal/findings.txt"
+  for one in {0..10}; do
+    for other in {0..10}; do
+      [ "$one" -ne "$other" ] || continue
+      "$orca" compare "$reports/equal-$one" "$reports/equal-$other" --out "$reports/equal" >"$work/compared.txt" 2>&1 ||
+        [ $? -eq 4 ] || fail "$(cat "$work/compared.txt")"
+    done
+  done
+  findings="$(compared .finding)"
+  sort <<<"$findings" | uniq -c
+  expect "the comparisons" "$(wc -l <<<"$findings")" 110
+  holds "the comparisons that find the same work" "$(grep -cx sameWork <<<"$findings") >= 105"
 }
 
 check_live() {

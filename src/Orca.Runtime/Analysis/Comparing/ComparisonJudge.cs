@@ -34,6 +34,10 @@ internal sealed class ComparisonJudge
         }
     }
 
+    /// <summary>Compares runs of one plan. A finding on times takes four runs on each side, best made in turn.</summary>
+    public static RunComparison Compare(IEnumerable<RunReport> baseline, IEnumerable<RunReport> candidate, Tolerance? tolerance = null) =>
+        Judge(new([.. baseline], [.. candidate], tolerance ?? new()), earlier: []);
+
     /// <summary>Completes a comparison with its findings.</summary>
     /// <param name="sides">The runs and the tolerance.</param>
     /// <param name="earlier">Further runs that equal the baseline. They show the noise if the sides have too few runs.</param>
@@ -82,18 +86,6 @@ internal sealed class ComparisonJudge
 
     public static RunComparison Refuse(RunComparison sides, string reason) =>
         sides with { Finding = Finding.NotComparable, Sentence = $"These runs can't be compared. {reason}" };
-
-    /// <summary>Completes a comparison with its figures only.</summary>
-    public static RunComparison Describe(RunComparison sides)
-    {
-        var judge = new ComparisonJudge(sides, []);
-        return sides with
-        {
-            Rows = judge.ToRows(judge._figures.Select(figure => figure.Measure())),
-            Sentence = "Two runs side by side. Equal builds differ from run to run too, so this isn't a verdict.",
-            Notes = Comparability.FindObstacle(sides.Baseline, sides.Candidate) is { } obstacle ? [obstacle] : [],
-        };
-    }
 
     private static Finding FindingOf(ThresholdResult broken) => broken switch
     {

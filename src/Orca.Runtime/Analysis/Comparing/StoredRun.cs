@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Orca.Outputs.Files;
 using Orca.Packages;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Stored;
 
 namespace Orca.Analysis.Comparing;

@@ -1,11 +1,11 @@
-using Orca.Outputs.Console;
 using Orca.Outputs.Views;
+using Orca.Results;
 using Orca.Results.Text;
 
-namespace Orca.Results.Console;
+namespace Orca.Outputs.Console;
 
 /// <summary>Writes a run as text: a line for each interval and event while it runs, and a summary at its end.</summary>
-public sealed class ConsoleSink : IRunSink
+internal sealed class ConsoleSink : IRunSink
 {
     private readonly TextWriter _target;
     private readonly ConsoleSinkOptions _options;
@@ -79,7 +79,7 @@ public sealed class ConsoleSink : IRunSink
 }
 
 /// <summary>Options of the console sink.</summary>
-public sealed record ConsoleSinkOptions
+internal sealed record ConsoleSinkOptions
 {
     /// <summary>Gets whether to write only the verdict, its reasons, and the path of the report at the end. Default: no.</summary>
     public bool Quiet { get; init; }

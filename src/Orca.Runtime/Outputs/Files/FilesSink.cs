@@ -1,13 +1,13 @@
-using Orca.Outputs.Files;
+using Orca.Results;
 
-namespace Orca.Results.Files;
+namespace Orca.Outputs.Files;
 
 /// <summary>
 /// Writes the results of each run to a separate folder: <c>report.html</c>, <c>report.json</c>, <c>intervals.csv</c>, <c>series.csv</c>,
 /// <c>junit.xml</c>, <c>summary.md</c>, and <c>*.hlog</c>.
 /// </summary>
 /// <param name="folder">The parent folder. Created when the load of the first run begins.</param>
-public sealed class FilesSink(string folder) : IRunSink
+internal sealed class FilesSink(string folder) : IRunSink
 {
     // The leader stores the report while the sink's loop may still be writing.
     private readonly Lock _creating = new();

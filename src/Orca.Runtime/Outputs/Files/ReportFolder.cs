@@ -1,10 +1,11 @@
 using Orca.Outputs.Files;
+using Orca.Results;
 using Orca.Results.Stored;
 
-namespace Orca.Results.Files;
+namespace Orca.Outputs.Files;
 
 /// <summary>The folder with the results of one run.</summary>
-public static class ReportFolder
+internal static class ReportFolder
 {
     /// <summary>
     /// Writes <c>report.html</c>, the CSV files, <c>junit.xml</c>, and <c>summary.md</c> again, using the folder's <c>report.json</c>.

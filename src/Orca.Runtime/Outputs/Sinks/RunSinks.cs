@@ -5,7 +5,6 @@ using Orca.Outputs.Files;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Counts;
-using Orca.Results.Files;
 using Orca.Results.Findings;
 using Orca.Results.Merging;
 using Orca.Results.Series;

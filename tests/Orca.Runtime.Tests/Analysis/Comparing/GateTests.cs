@@ -1,3 +1,4 @@
+using Orca.Analysis.Comparing;
 using Orca.Measurement;
 using Orca.Results;
 using Orca.TestKit;
@@ -14,7 +15,7 @@ public sealed class GateTests(ITestOutputHelper output)
     [Fact]
     public void Of_NewBuildDownInOneShortRun_Fails()
     {
-        var comparison = RunComparison.Of(
+        var comparison = ComparisonJudge.Compare(
             Runs(30, _ => Run()),
             Runs(30, run => run < 29 ? Run() : Run(count: 11, errors: ("refused", 11))));
 
@@ -27,7 +28,7 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(11)]
     public void Of_BaselineDownInOneShortRun_IsRefused(int failedOfNew)
     {
-        var comparison = RunComparison.Of(
+        var comparison = ComparisonJudge.Compare(
             Runs(5, run => run < 4 ? Run() : Run(count: 11, errors: ("refused", 11))),
             Runs(5, _ => Run(count: 11, errors: ("refused", failedOfNew))));
 
@@ -40,7 +41,7 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(LimitKind.Ports, "ran out of local ports")]
     public void Of_LimitOfTheTestOrTheGenerator_IsNotBlamedOnTheNewBuild(string kind, string name)
     {
-        var comparison = RunComparison.Of([Run()], [Run(errors: (kind, 400))]);
+        var comparison = ComparisonJudge.Compare([Run()], [Run(errors: (kind, 400))]);
 
         Assert.Equal(ExitCode.Invalid, comparison.ExitCode);
         Assert.Contains(name, comparison.Sentence);
@@ -53,7 +54,7 @@ public sealed class GateTests(ITestOutputHelper output)
     {
         var cut = With(Run(), work => work with { Interrupted = interrupted, Stuck = stuck });
 
-        Assert.Equal(expected, RunComparison.Of(Runs(5, _ => Run()), Runs(4, _ => Run()).Append(cut)).ExitCode);
+        Assert.Equal(expected, ComparisonJudge.Compare(Runs(5, _ => Run()), Runs(4, _ => Run()).Append(cut)).ExitCode);
     }
 
     [Fact]
@@ -61,7 +62,7 @@ public sealed class GateTests(ITestOutputHelper output)
     {
         var down = With(Run(), _ => new() { Steps = [new() { Name = StepMeasurement.StartUser, Failed = 20 }] });
 
-        Assert.Equal(ExitCode.Failed, RunComparison.Of([Run()], [down]).ExitCode);
+        Assert.Equal(ExitCode.Failed, ComparisonJudge.Compare([Run()], [down]).ExitCode);
     }
 
     [Fact]
@@ -70,13 +71,14 @@ public sealed class GateTests(ITestOutputHelper output)
         var down = Run(count: 10, errors: ("refused", 10));
         down = down with { Scenarios = [down.Scenarios[0] with { WarmUp = down.Scenarios[0].Measured, Measured = new() }] };
 
-        Assert.Equal(ExitCode.Failed, RunComparison.Of([Run()], [down]).ExitCode);
+        Assert.Equal(ExitCode.Failed, ComparisonJudge.Compare([Run()], [down]).ExitCode);
     }
 
     [Fact]
     public void Of_CheckThatFailsOnBothSides_DoesNotHideNewErrors()
     {
-        var comparison = RunComparison.Of(Runs(5, _ => Check(Run(), 160, 0)), Runs(5, _ => Check(Run(errors: ("500", 40)), 160, 0)));
+        var comparison = ComparisonJudge.Compare(
+            Runs(5, _ => Check(Run(), 160, 0)), Runs(5, _ => Check(Run(errors: ("500", 40)), 160, 0)));
 
         Assert.Equal(Finding.MoreFailures, comparison.Rows[0].Finding);
         Assert.Equal("GET /a fails more often: its failures went from 0% to 10%.", comparison.Sentence);
@@ -85,12 +87,12 @@ public sealed class GateTests(ITestOutputHelper output)
     [Fact]
     public void Of_OneCheckRepairedAndAnotherBroken_NamesTheBrokenOne() => Assert.Equal(
         "shop fails more often: its failures (check 'second') went from 0% to 10%.",
-        RunComparison.Of([Check(Run(), 160, 0)], [Check(Run(), 0, 40)]).Sentence);
+        ComparisonJudge.Compare([Check(Run(), 160, 0)], [Check(Run(), 0, 40)]).Sentence);
 
     [Fact]
     public void Of_OtherErrorsInTheBaseline_DoNotHideNewOnes() => Assert.Equal(
         "GET /a fails more often: its failures (500) went from 0% to 10%.",
-        RunComparison.Of(Runs(5, _ => Run(errors: ("404", 80))), Runs(5, _ => Run(errors: ("500", 40)))).Sentence);
+        ComparisonJudge.Compare(Runs(5, _ => Run(errors: ("404", 80))), Runs(5, _ => Run(errors: ("500", 40)))).Sentence);
 
     [Theory]
     [InlineData("503", 64, Finding.MoreFailures)]
@@ -98,16 +100,18 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData("500", 12, Finding.CannotTell)]
     public void Of_OneBadRunOfTheBaseline_DoesNotHideErrorsInAllNewRuns(string kind, int failed, Finding expected) => Assert.Equal(
         expected,
-        RunComparison.Of(Runs(5, run => Run(errors: (kind, run == 2 ? 190 : 0))), Runs(5, _ => Run(errors: ("500", failed)))).Finding);
+        ComparisonJudge.Compare(Runs(5, run => Run(errors: (kind, run == 2 ? 190 : 0))), Runs(5, _ => Run(errors: ("500", failed))))
+            .Finding);
 
     [Fact]
     public void Of_OneBadRunOfTheBaseline_DoesNotExcuseASlowerBuild() => Assert.Equal(
-        Finding.Slower, RunComparison.Of(Runs(5, run => Run(errors: ("503", run == 2 ? 190 : 0))), Runs(5, _ => Run(time: 40))).Finding);
+        Finding.Slower,
+        ComparisonJudge.Compare(Runs(5, run => Run(errors: ("503", run == 2 ? 190 : 0))), Runs(5, _ => Run(time: 40))).Finding);
 
     [Fact]
     public void Of_EndpointThatOneRunLacks_StillCountsItsFailures()
     {
-        var comparison = RunComparison.Of(Runs(5, run => Rare(Run(), run == 0 ? null : 0)), Runs(5, _ => Rare(Run(), 10)));
+        var comparison = ComparisonJudge.Compare(Runs(5, run => Rare(Run(), run == 0 ? null : 0)), Runs(5, _ => Rare(Run(), 10)));
 
         Assert.Equal("GET /rare fails more often: its failures went from 0% to 100%.", comparison.Sentence);
 
@@ -120,7 +124,7 @@ public sealed class GateTests(ITestOutputHelper output)
     [Fact]
     public void Of_ThresholdBrokenWithDifferentValues_SaysWhichRunsTheyAreOf()
     {
-        var comparison = RunComparison.Of(Runs(4, _ => Judged(9)), Runs(4, run => Judged(30 + (5 * run))));
+        var comparison = ComparisonJudge.Compare(Runs(4, _ => Judged(9)), Runs(4, run => Judged(30 + (5 * run))));
 
         Assert.EndsWith("In those runs, it was 30 ms to 45 ms.", comparison.Sentence, StringComparison.Ordinal);
         Assert.Contains(
@@ -142,7 +146,7 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(5, 5, 1, "ms", Finding.Same)]
     public void Of_BrokenThreshold_CountsIfAllRunsAgree(int runs, int brokenInNew, int brokenInBaseline, string unit, Finding expected)
     {
-        var comparison = RunComparison.Of(
+        var comparison = ComparisonJudge.Compare(
             Runs(runs, run => Judged(run >= brokenInBaseline)),
             Runs(runs, run => Judged(run >= brokenInNew)));
 
@@ -161,18 +165,20 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(10, 109, 20, Finding.CannotTell)]
     [InlineData(262, 4440, 9, Finding.CannotTell)]
     public void Of_OneRunOnEachSide_IsSlowerFromThreeTimesAnd100Milliseconds(int before, int after, int count, Finding expected) =>
-        Assert.Equal(expected, RunComparison.Of([Run(count: count, draw: () => before)], [Run(count: count, draw: () => after)]).Finding);
+        Assert.Equal(
+            expected,
+            ComparisonJudge.Compare([Run(count: count, draw: () => before)], [Run(count: count, draw: () => after)]).Finding);
 
     [Theory]
     [InlineData(true, "active.p50", Finding.Slower)]
     [InlineData(false, "p50", Finding.Same)]
     public void Of_ScenarioThatThinks_ComparesActiveTimesIfBothSidesHaveThem(bool baselineHasThem, string name, Finding expected)
     {
-        var comparison = RunComparison.Of(Runs(5, _ => Thinking(20, baselineHasThem)), Runs(5, _ => Thinking(40, true)));
+        var comparison = ComparisonJudge.Compare(Runs(5, _ => Thinking(20, baselineHasThem)), Runs(5, _ => Thinking(40, true)));
 
         Assert.Equal((name, expected), (comparison.Rows[0].Figures[0].Name, comparison.Finding));
         Assert.Equal(baselineHasThem, comparison.Notes.Contains("The times of shop are active times: they leave out think time."));
-        Assert.Contains($"{name} of all scenarios", comparison.ToHtml());
+        Assert.Contains($"{name} of all scenarios", new ComparisonAnswer(comparison).ToHtml());
 
         RunReport Thinking(double time, bool hasActive) =>
             With(Run(2000 + time), work => work with { Active = hasActive ? Run(time).Scenarios[0].Measured.Response : null });
@@ -180,7 +186,7 @@ public sealed class GateTests(ITestOutputHelper output)
 
     [Fact]
     public void Of_EqualBuildsThatHitACacheHalfOfTheTime_AreNotSlower() => Assert.DoesNotContain(
-        Finding.Slower, Enumerable.Range(0, 50).Select(_ => RunComparison.Of([Cached()], [Cached()]).Finding));
+        Finding.Slower, Enumerable.Range(0, 50).Select(_ => ComparisonJudge.Compare([Cached()], [Cached()]).Finding));
 
     [Theory]
     [InlineData(200)]
@@ -188,7 +194,8 @@ public sealed class GateTests(ITestOutputHelper output)
     public void Of_OneRequestInFiftySlow_FindsTheTailOverAllRuns(int count)
     {
         var found = Enumerable.Range(0, 50)
-            .Select(_ => RunComparison.Of(Runs(5, _ => Run(count: count)), Runs(5, _ => Run(count: count, draw: () => Draw(20, 0.02)))))
+            .Select(_ => ComparisonJudge.Compare(
+                Runs(5, _ => Run(count: count)), Runs(5, _ => Run(count: count, draw: () => Draw(20, 0.02)))))
             .Where(comparison => comparison.Finding == Finding.Slower).ToList();
 
         output.WriteLine($"{found.Count} of 50 were found.");
@@ -203,7 +210,7 @@ public sealed class GateTests(ITestOutputHelper output)
     [InlineData(2, 800, "p99 of shop and GET /a")]
     public void Of_TooFewSamples_NamesWhatWasLeftOut(int runs, int count, string? expected) => Assert.Equal(
         expected is null ? [] : [$"Not compared, because the runs have too few samples: {expected}."],
-        RunComparison.Of(Runs(runs, _ => Run(count: count)), Runs(runs, _ => Run(count: count)))
+        ComparisonJudge.Compare(Runs(runs, _ => Run(count: count)), Runs(runs, _ => Run(count: count)))
             .Notes.Where(note => note.Contains("samples")));
 
     // Each rule gets its chance: the machine is busy now and then, tails are rare, requests fail in three ways,
@@ -217,7 +224,8 @@ public sealed class GateTests(ITestOutputHelper output)
     {
         var comparisons = Seeds.Count(200, 4000);
 
-        var alarms = Enumerable.Range(0, comparisons).Select(_ => RunComparison.Of(Runs(runs, _ => Noisy()), Runs(runs, _ => Noisy())))
+        var alarms = Enumerable.Range(0, comparisons)
+            .Select(_ => ComparisonJudge.Compare(Runs(runs, _ => Noisy()), Runs(runs, _ => Noisy())))
             .Count(comparison => comparison.Finding is not (Finding.Same or Finding.CannotTell));
 
         output.WriteLine($"{alarms} alarms in {comparisons} comparisons.");

@@ -21,14 +21,14 @@ public sealed class RunComparisonTests
         {
             var isBusy = false;
             var runs = "ABBAABBAAB".ToLookup(side => side, side => Run(side == 'A' ? 50 : time, noise: (isBusy ^= _random.Next(4) == 0) ? 5 : 0.5));
-            return RunComparison.Of(runs['A'], runs['B']).Finding;
+            return ComparisonJudge.Compare(runs['A'], runs['B']).Finding;
         });
     }
 
     [Fact]
     public void Of_OneEndpointInTenSlowed_NamesOnlyThatOne()
     {
-        var comparison = RunComparison.Of(Five(() => Run(50, endpoints: 10)), Five(() => Run(50, endpoints: 10, seventh: 60)));
+        var comparison = ComparisonJudge.Compare(Five(() => Run(50, endpoints: 10)), Five(() => Run(50, endpoints: 10, seventh: 60)));
 
         Assert.Equal(["GET /7"], comparison.Rows.Where(row => row.Finding != Finding.Same).Select(row => row.Name));
         Assert.StartsWith("GET /7 is slower: its p50 went from 50", comparison.Sentence);
@@ -41,7 +41,7 @@ public sealed class RunComparisonTests
     [InlineData(175, "175 ms, 3.5 times as long (3.5 to 3.5).")]
     [InlineData(2300, "2.3 s, 46 times as long (46 to 46).")]
     public void Of_SlowerBuild_WordsALargeChangeAsAFactor(double after, string end) =>
-        Assert.EndsWith(end, RunComparison.Of(Five(() => Run(50, noise: 0)), Five(() => Run(after, noise: 0))).Sentence);
+        Assert.EndsWith(end, ComparisonJudge.Compare(Five(() => Run(50, noise: 0)), Five(() => Run(after, noise: 0))).Sentence);
 
     [Theory]
     [InlineData(50, 52, Finding.Same)]
@@ -49,7 +49,7 @@ public sealed class RunComparisonTests
     [InlineData(0.2, 0.6, Finding.Same)]
     [InlineData(0.2, 2, Finding.Slower)]
     public void Of_CertainDifference_CountsOnlyBeyondBothTolerances(double before, double after, Finding expected) =>
-        Assert.Equal(expected, RunComparison.Of(Five(() => Run(before, noise: 0)), Five(() => Run(after, noise: 0))).Finding);
+        Assert.Equal(expected, ComparisonJudge.Compare(Five(() => Run(before, noise: 0)), Five(() => Run(after, noise: 0))).Finding);
 
     [Theory]
     [InlineData(Finding.MoreFailures, 1000)]
@@ -58,7 +58,7 @@ public sealed class RunComparisonTests
     [InlineData(Finding.CannotTell, 0, 0, 0, 0, 40)]
     public void Of_BuildThatFailsQuickly_IsNeverFaster(Finding expected, params int[] failures)
     {
-        var comparison = RunComparison.Of(failures.Select(_ => Run(50)), failures.Select(failed => Run(1, failed: failed)));
+        var comparison = ComparisonJudge.Compare(failures.Select(_ => Run(50)), failures.Select(failed => Run(1, failed: failed)));
 
         Assert.Equal(expected, comparison.Finding);
         Assert.DoesNotContain(comparison.Rows.SelectMany(row => row.Figures), figure => figure.Finding == Finding.Faster);
@@ -66,14 +66,16 @@ public sealed class RunComparisonTests
 
     [Fact]
     public void Of_BaselineThatFailedQuickly_DoesNotMakeTheRepairSlower() =>
-        Assert.Equal(Finding.CannotTell, RunComparison.Of(Five(() => Run(20, failed: 400)), Five(() => Run(50))).Finding);
+        Assert.Equal(Finding.CannotTell, ComparisonJudge.Compare(Five(() => Run(20, failed: 400)), Five(() => Run(50))).Finding);
 
     [Theory]
     [InlineData(199, "p50 failed")]
     [InlineData(999, "p50 p95 failed")]
     [InlineData(1000, "p50 p95 p99 failed")]
     public void Of_FewSamples_LeavesOutHighPercentiles(int count, string expected) =>
-        Assert.Equal(expected.Split(' '), RunComparison.Of([Run(50)], [Run(50, count: count)]).Rows[0].Figures.Select(figure => figure.Name));
+        Assert.Equal(
+            expected.Split(' '),
+            ComparisonJudge.Compare([Run(50)], [Run(50, count: count)]).Rows[0].Figures.Select(figure => figure.Name));
 
     [Theory]
     [InlineData(Finding.CannotTell)]
@@ -106,26 +108,25 @@ public sealed class RunComparisonTests
 
         void AssertRefused(string reason, params RunReport[] others)
         {
-            var comparison = RunComparison.Of([run], others);
+            var comparison = ComparisonJudge.Compare([run], others);
             Assert.Contains(reason, comparison.Sentence);
             Assert.Equal(ExitCode.Invalid, comparison.ExitCode);
         }
     }
 
     [Fact]
-    public void SideBySide_TwoRuns_HasFiguresAndChartsButNoFinding()
+    public void Compare_TwoRuns_HasFiguresAndCharts()
     {
-        var comparison = RunComparison.SideBySide(Run(50, noise: 0), Run(100, noise: 0));
+        var comparison = ComparisonJudge.Compare([Run(50, noise: 0)], [Run(100, noise: 0)]);
 
         Assert.Equal(1, comparison.Rows[0].Figures[0].Change!.Value, 6);
-        Assert.All(comparison.Rows, row => Assert.Equal(Finding.NotJudged, row.Finding));
-        Assert.Equal(4 * 2, comparison.ToHtml().AsSpan().Count("<polyline points"));
+        Assert.Equal(4 * 2, new ComparisonAnswer(comparison).ToHtml().AsSpan().Count("<polyline points"));
     }
 
     [Fact]
     public void Answer_ManyRowsAndNamesWithMarkup_StaysTextAndFitsAComment()
     {
-        var answer = new ComparisonAnswer(RunComparison.Of(Five(() => Marked(50)), Five(() => Marked(60))));
+        var answer = new ComparisonAnswer(ComparisonJudge.Compare(Five(() => Marked(50)), Five(() => Marked(60))));
 
         var summary = AnswerText.ToMarkdown(answer);
 
@@ -143,7 +144,7 @@ public sealed class RunComparisonTests
     [InlineData("open", 2000, "shop, open, GET /1, GET /2")]
     public void Answer_StepWithTheRequestsOfOneEndpoint_IsOneRow(string step, int requests, string rows)
     {
-        var comparison = RunComparison.Of(Five(() => WithStep(50)), Five(() => WithStep(60)));
+        var comparison = ComparisonJudge.Compare(Five(() => WithStep(50)), Five(() => WithStep(60)));
 
         Assert.Equal(rows, string.Join(", ", new ComparisonAnswer(comparison).Table.Rows.Select(row => row.Cells[0]!.Text)));
         Assert.Equal(4, comparison.Rows.Length);

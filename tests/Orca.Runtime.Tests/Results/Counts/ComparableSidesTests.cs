@@ -33,7 +33,7 @@ public sealed class ComparableSidesTests : IDisposable
     {
         var stored = RunReportJson.Write(Run(Orders(1) with { UnknownMigrations = before.Split(' ') }));
 
-        var comparison = RunComparison.Of(
+        var comparison = ComparisonJudge.Compare(
             [Workshop.Good(RunReportJson.Read(stored))], [Run(Orders(queries) with { UnknownMigrations = after.Split(' ') })]);
 
         Assert.Equal(exitCode, comparison.ExitCode);

@@ -106,7 +106,7 @@ public sealed class CostComparisonTests
     {
         var work = new TargetWork { Endpoints = [Usual], HasHook = true, Allocated = 85_000 };
 
-        var comparison = RunComparison.Of([Run(work)], [Run(work with { Allocated = 900_000 })]);
+        var comparison = ComparisonJudge.Compare([Run(work)], [Run(work with { Allocated = 900_000 })]);
 
         Assert.Contains("The whole service allocated 900 kB instead of 85 kB", comparison.Sentence, StringComparison.Ordinal);
     }
@@ -125,7 +125,7 @@ public sealed class CostComparisonTests
     {
         var changed = Running("SELECT b") with { Sent = new() { Mean = 459_000 } };
 
-        var comparison = RunComparison.Of(
+        var comparison = ComparisonJudge.Compare(
             [Run(Orders(1) with { Endpoints = [Usual] })], [Run(Orders(1) with { Endpoints = [changed], Allocated = 110_000 })]);
 
         Assert.Equal(0, comparison.ExitCode);
@@ -191,5 +191,5 @@ public sealed class CostComparisonTests
     }
 
     private static RunComparison Compare(EndpointWork before, EndpointWork after, params string[] limits) =>
-        RunComparison.Of([Hooked(before)], [Hooked(after, limits)]);
+        ComparisonJudge.Compare([Hooked(before)], [Hooked(after, limits)]);
 }

@@ -19,7 +19,7 @@ public sealed class CountComparisonTests
     {
         Assert.True(RunReportJson.Read(RunReportJson.Write(Run(Orders(3)))).TryGet(out var stored, out _));
 
-        var comparison = RunComparison.Of([stored], [Run(Orders(queries))]);
+        var comparison = ComparisonJudge.Compare([stored], [Run(Orders(queries))]);
 
         Assert.Equal((finding, exitCode), (comparison.Finding, comparison.ExitCode));
         Assert.StartsWith(sentence, comparison.Sentence, StringComparison.Ordinal);
@@ -33,14 +33,14 @@ public sealed class CountComparisonTests
     [InlineData("shop/'GET /orders' target.calls <= 4", Finding.MoreWork)]
     [InlineData("target.queries <= 4", Finding.MoreWork)]
     public void Of_MoreQueries_AreAcceptedOnlyByALimitOnThem(string limit, Finding finding) =>
-        Assert.Equal(finding, RunComparison.Of([Run(Orders(3))], [Run(Orders(4), limit)]).Finding);
+        Assert.Equal(finding, ComparisonJudge.Compare([Run(Orders(3))], [Run(Orders(4), limit)]).Finding);
 
     [Fact]
     public void Of_OnlyTheNewBuildBreaksALimitOnBytes_IsMoreWorkAndNotMoreFailures()
     {
         const string limit = "target.allocated < 70kB";
 
-        var comparison = RunComparison.Of([Run(Orders(3), limit)], [Run(Orders(3) with { Allocated = 71_000 }, limit)]);
+        var comparison = ComparisonJudge.Compare([Run(Orders(3), limit)], [Run(Orders(3) with { Allocated = 71_000 }, limit)]);
 
         Assert.Equal(Finding.MoreWork, comparison.Finding);
     }
@@ -52,7 +52,7 @@ public sealed class CountComparisonTests
     [InlineData(true, 4, Finding.NotComparable)]
     public void Of_OneSideLostEvents_NeverPasses(bool isBaseline, int queries, Finding finding)
     {
-        var comparison = RunComparison.Of([Run(Lose(Orders(3), isBaseline))], [Run(Lose(Orders(queries), !isBaseline))]);
+        var comparison = ComparisonJudge.Compare([Run(Lose(Orders(3), isBaseline))], [Run(Lose(Orders(queries), !isBaseline))]);
 
         Assert.Equal(finding, comparison.Finding);
 
@@ -70,7 +70,7 @@ public sealed class CountComparisonTests
     [Fact]
     public void Of_BaselineHasNoCounts_SaysSo()
     {
-        var comparison = RunComparison.Of([Run(null)], [Run(Orders(3))]);
+        var comparison = ComparisonJudge.Compare([Run(null)], [Run(Orders(3))]);
 
         Assert.Equal(ExitCode.Invalid, comparison.ExitCode);
         Assert.Contains("of the baseline has no per-request counts", comparison.Sentence, StringComparison.Ordinal);
@@ -135,7 +135,7 @@ public sealed class CountComparisonTests
             return ReportUpgrade.Apply(Run(Orders(0) with { Endpoints = [endpoint] }) with { Revision = 0 });
         }
 
-        var comparison = RunComparison.Of([Counted(1, 25)], [Counted(21, 1)]);
+        var comparison = ComparisonJudge.Compare([Counted(1, 25)], [Counted(21, 1)]);
 
         Assert.Equal((1, "Step 'Orders' of POST /graphql went from 1 query to 21."), (comparison.ExitCode, comparison.Sentence));
     }
@@ -148,7 +148,7 @@ public sealed class CountComparisonTests
         var cached = Orders(0) with { Endpoints = [Endpoint("GET /orders", [7, .. new int[requests - 1]])] };
         var uncached = Orders(0) with { Endpoints = [Endpoint("GET /orders", [.. Enumerable.Repeat(7, requests)])] };
 
-        var comparison = RunComparison.Of([Run(cached)], [Run(uncached)]);
+        var comparison = ComparisonJudge.Compare([Run(cached)], [Run(uncached)]);
 
         var asks = comparison.Notes.Any(note => note.EndsWith("Run more iterations.", StringComparison.Ordinal));
         Assert.Equal((finding, finding == Finding.SameWork), (comparison.Finding, asks));
@@ -164,7 +164,7 @@ public sealed class CountComparisonTests
             Endpoints = [Endpoint("GET /orders", [.. Enumerable.Range(0, requests).Select(i => i % 10 == 0 ? tenth : 1)])],
         });
 
-        var comparison = RunComparison.Of([Counted(1)], [Counted(101)]);
+        var comparison = ComparisonJudge.Compare([Counted(1)], [Counted(101)]);
 
         Assert.Equal(finding, comparison.Finding);
         Assert.StartsWith(sentence, comparison.Sentence, StringComparison.Ordinal);
@@ -176,15 +176,15 @@ public sealed class CountComparisonTests
         const string note = "GET /articles is new, and runs 22 queries. To limit that, give it a threshold.";
         var more = Run(Orders(1) with { Endpoints = [.. Orders(1).Endpoints, Endpoint("GET /articles", [22, 22])] });
 
-        Assert.Contains(note, RunComparison.Of([Run(Orders(1))], [more]).Notes);
-        Assert.DoesNotContain(note, RunComparison.Of([more], [Run(Orders(1))]).Notes);
+        Assert.Contains(note, ComparisonJudge.Compare([Run(Orders(1))], [more]).Notes);
+        Assert.DoesNotContain(note, ComparisonJudge.Compare([more], [Run(Orders(1))]).Notes);
     }
 
     [Fact]
     public void Of_FolderStillHasARunOfAnEarlierBuild_SaysSo() => Assert.Contains(
         "The runs of the new build disagree: GET /orders has 1 query in one, and 21 in another. "
             + "If they are of different builds, delete the old runs.",
-        RunComparison.Of([Run(Orders(1))], [Run(Orders(21)), Run(Orders(1))]).Notes);
+        ComparisonJudge.Compare([Run(Orders(1))], [Run(Orders(21)), Run(Orders(1))]).Notes);
 
     [Fact]
     public void Of_StubHasAnotherPort_ItsCallsAreMoreAndNotNew()
@@ -196,7 +196,7 @@ public sealed class CountComparisonTests
             return Run(Orders(0) with { Endpoints = [endpoint with { Calls = count, Queries = endpoint.Calls }] });
         }
 
-        var comparison = RunComparison.Of([Calling(5001, 2)], [Calling(5002, 5)]);
+        var comparison = ComparisonJudge.Compare([Calling(5001, 2)], [Calling(5002, 5)]);
 
         Assert.EndsWith("More: GET 127.0.0.1:5002/rates, 5 times instead of 2 times.", comparison.Sentence, StringComparison.Ordinal);
     }
@@ -207,7 +207,7 @@ public sealed class CountComparisonTests
         RunReport Counted(int queries) =>
             Run(new() { Endpoints = [.. "abc".Select(path => Endpoint($"GET /{path}", [queries, queries]))] });
 
-        var comparison = RunComparison.Of([Counted(1)], [Counted(21)]);
+        var comparison = ComparisonJudge.Compare([Counted(1)], [Counted(21)]);
 
         Assert.Equal("The same code also affects GET /b (1 to 21) and GET /c (1 to 21).", comparison.Notes[0]);
         Assert.Single([comparison.Sentence, .. comparison.Notes], text => text.Contains("SELECT a", StringComparison.Ordinal));
@@ -218,7 +218,7 @@ public sealed class CountComparisonTests
     {
         var before = Orders(1) with { BackgroundQueries = 20, Uncounted = ["Redis"] };
 
-        var comparison = RunComparison.Of([Run(before)], [Run(before with { BackgroundQueries = 200 })]);
+        var comparison = ComparisonJudge.Compare([Run(before)], [Run(before with { BackgroundQueries = 200 })]);
 
         Assert.Equal(0, comparison.ExitCode);
         Assert.Matches("outside any request went from 20 to 200.* Redis, which Orca doesn't count", comparison.Sentence);

@@ -84,6 +84,6 @@ public sealed class CountSummaryTests
         Scans = new(),
     };
 
-    private static ComparisonAnswer Compare(EndpointWork[] before, EndpointWork[] after) => new(RunComparison.Of(
+    private static ComparisonAnswer Compare(EndpointWork[] before, EndpointWork[] after) => new(ComparisonJudge.Compare(
         [Run(new() { Endpoints = [.. before], HasHook = true })], [Run(new() { Endpoints = [.. after], HasHook = true })]));
 }

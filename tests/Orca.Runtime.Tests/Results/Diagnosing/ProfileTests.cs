@@ -116,7 +116,7 @@ public sealed class ProfileTests
         var cause = new DiagnosisFinding { Kind = "cpu", Text = "Shop spent the time computing.", StartsWithName = true };
         var slower = Side(Slow, run => 30 + run).Select(run => run with { Diagnosis = run.Diagnosis! with { Causes = [cause] } });
 
-        var comparison = RunComparison.Of(Side(Fast, run => 1 + run), slower);
+        var comparison = ComparisonJudge.Compare(Side(Fast, run => 1 + run), slower);
 
         Assert.Equal(Finding.Slower, comparison.Finding);
         Assert.Equal(
@@ -124,14 +124,14 @@ public sealed class ProfileTests
             comparison.Notes[0]);
         Assert.Equal("Cause in 4 of 4 new runs: Shop spent the time computing.", comparison.Notes[1]);
         Assert.Equal("Shop.List", (string?)JsonNode.Parse(new ComparisonAnswer(comparison).ToJson())!["grown"]![0]!["method"]);
-        Assert.Contains("<orca-flame", comparison.ToHtml(), StringComparison.Ordinal);
+        Assert.Contains("<orca-flame", new ComparisonAnswer(comparison).ToHtml(), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Compare_EqualTimesOrOneOddRun_NamesNoMethod()
     {
-        Assert.Null(RunComparison.Of(Side(Fast, _ => 1), Side(Fast, _ => 30)).Grown);
-        Assert.Null(RunComparison.Of(Side(Fast, run => 1 + run), Side(Slow, run => run == 0 ? 90 : 2)).Grown);
+        Assert.Null(ComparisonJudge.Compare(Side(Fast, _ => 1), Side(Fast, _ => 30)).Grown);
+        Assert.Null(ComparisonJudge.Compare(Side(Fast, run => 1 + run), Side(Slow, run => run == 0 ? 90 : 2)).Grown);
     }
 
     private static IEnumerable<RunReport> Side(RunReport report, Func<int, double> time) => Enumerable.Range(0, 4).Select(run =>

@@ -70,21 +70,5 @@ public sealed class WorkTests
         Assert.All(report.Work!.Endpoints.Single(one => one.Name == "List").Queries!.Items, item => Assert.NotNull(item.Method));
     }
 
-    [Fact]
-    public void EqualBuilds()
-    {
-        var files = Directory.GetDirectories(Path.GetDirectoryName(Folder)!, "equal-*")
-            .Select(folder => Directory.GetFiles(folder, "report.json", SearchOption.AllDirectories).Single());
-        var runs = files.Select(file => RunReportJson.Read(File.ReadAllText(file)).TryGet(out var run, out _) ? run : null!).ToList();
-
-        var comparisons = (from one in runs from other in runs where one != other select RunComparison.Of([one], [other])).ToList();
-
-        var findings = comparisons.CountBy(comparison => comparison.Finding).Select(pair => $"{pair.Key}: {pair.Value}");
-        File.WriteAllLines(Path.Combine(Folder, "findings.txt"), findings);
-        Assert.Equal(110, comparisons.Count);
-        Assert.All(comparisons, comparison => Assert.True(comparison.ExitCode != 1, comparison.Sentence));
-        Assert.InRange(comparisons.Count(comparison => comparison.Finding == Finding.SameWork), 105, 110);
-    }
-
     private static (double?, bool, bool) Read(ThresholdResult result) => (result.Value, result.Passed, result.Undecided);
 }

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Orca.Results;
-using Orca.Results.Files;
 using Orca.Results.Stored;
 
 namespace Orca.Outputs.Files.Page;
