@@ -21,6 +21,17 @@ cd "$work/orca" || exit
 git config --global user.name Reader
 git config --global user.email reader@example.test
 
+# version_at COMMIT
+version_at() { git show "$1:Directory.Build.props" | sed -nE 's/.*<VersionPrefix>([^<]+).*/\1/p'; }
+
+# With $ORCA_GUIDE_COMMIT, the user reads the guide of that commit, and only changes the version of Orca's packages.
+if [ -n "${ORCA_GUIDE_COMMIT:-}" ]; then
+  git restore --source "$ORCA_GUIDE_COMMIT" --staged --worktree docs/guide
+  earlier="$(version_at "$ORCA_GUIDE_COMMIT")"
+  sed -i "s/\b${earlier//./\\.}\b/$(version_at HEAD)/g" docs/guide/*.md
+  git commit --quiet --all --message "Use the guide of $earlier"
+fi
+
 # The sample shop ends when its input does, so servers get a pipe that stays open.
 mkfifo "$work/input"
 exec 9<>"$work/input"
