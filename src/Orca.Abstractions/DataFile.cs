@@ -58,7 +58,7 @@ public sealed class DataFile(string path)
     public IReadOnlyList<T> ReadCsv<T>(Func<CsvRow, T> map)
     {
         ArgumentNullException.ThrowIfNull(map);
-        return Read(() => new CsvFile(Name, () => DataText.Open(Path), _culture, _columns).Read(map));
+        return Read(() => new CsvFile(Name, () => UnicodeFile.Open(Path), _culture, _columns).Read(map));
     }
 
     /// <summary>Reads JSON lines: one JSON value per line, or one array of them. Empty lines are skipped.</summary>
@@ -67,7 +67,7 @@ public sealed class DataFile(string path)
     public IReadOnlyList<T> ReadJsonLines<T>(JsonTypeInfo<T>? type = null) =>
         Read(() =>
         {
-            using var reader = DataText.Open(Path);
+            using var reader = UnicodeFile.Open(Path);
             return new JsonRows<T>(Name, reader, type ?? (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T)), _culture).Read();
         });
 
@@ -83,7 +83,8 @@ public sealed class DataFile(string path)
         }
         catch (DecoderFallbackException e)
         {
-            throw new DataFileException(Name, null, "The file is not UTF-8 text. Save it as UTF-8.", e);
+            const string Advice = "Save it as UTF-8, or a workbook as CSV in UTF-8.";
+            throw new DataFileException(Name, null, $"The file is not UTF-8 text, or has NUL characters. {Advice}", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -75,6 +75,20 @@ public sealed partial class DataFileTests : IDisposable
         Assert.Contains("Save it as UTF-8", Assert.Throws<DataFileException>(() => Data.ReadCsv(row => row["a"])).Message);
     }
 
+    [Theory]
+    [InlineData("utf-16", "a\nMiller")]
+    [InlineData("utf-16BE", "a\nMiller")]
+    [InlineData("utf-16", "名前\n山田")]
+    [InlineData("latin1", "a\nMüller")]
+    public void Read_OtherEncodingWithoutAMark_NamesTheFileAndWhatToDo(string encoding, string text)
+    {
+        File.WriteAllBytes(FullPath, Encoding.GetEncoding(encoding).GetBytes(text));
+        var expected = $"{_name}: The file is not UTF-8 text, or has NUL characters. Save it as UTF-8, or a workbook as CSV in UTF-8.";
+
+        Assert.Equal(expected, Assert.Throws<DataFileException>(() => Data.ReadCsv(row => row["a"])).Message);
+        Assert.Equal(expected, Assert.Throws<DataFileException>(() => Data.ReadJsonLines<Visitor>()).Message);
+    }
+
     [Fact]
     public void WithCulture_ByName_DecidesOrIsRejected()
     {
