@@ -151,16 +151,29 @@ internal static partial class RecordedTest
         }
     }
 
-    private static Outcome<byte[]> ReadFile(string source)
+    /// <summary>Returns the text of a HAR file in UTF-8.</summary>
+    public static Outcome<byte[]> ReadFile(string source)
     {
         try
         {
-            return new FileInfo(source).Length <= MaxMegabytes * 1_000_000
-                ? File.ReadAllBytes(source)
-                : new Problem($"{source} exceeds the limit of {MaxMegabytes} MB.")
+            if (new FileInfo(source).Length > MaxMegabytes * 1_000_000)
+            {
+                return new Problem($"{source} exceeds the limit of {MaxMegabytes} MB.")
                 {
                     Advice = "Record a shorter visit, or use 'orca record', which keeps no assets.",
                 };
+            }
+
+            using var reader = UnicodeFile.Open(source);
+            return Encoding.UTF8.GetBytes(reader.ReadToEnd());
+        }
+        catch (DecoderFallbackException) when (Path.GetExtension(source).ToLowerInvariant() is ".zip" or ".gz")
+        {
+            return new Problem($"{source} is an archive.") { Advice = "Unpack it. In Playwright, record with content: 'embed'." };
+        }
+        catch (DecoderFallbackException)
+        {
+            return new Problem($"{source} isn't UTF-8 text.") { Advice = "Save it as UTF-8, or export it again from the browser." };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

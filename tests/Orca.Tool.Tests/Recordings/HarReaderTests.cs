@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Orca.TestKit;
+using Orca.Tool.Recordings;
 
 namespace Orca.Tests.Tool.Recordings;
 
@@ -30,6 +31,7 @@ public sealed class HarReaderTests
     {
         var expected = Visit().Test;
         Assert.Contains("""Unique("Grüner")""", expected);
+        using var folder = new TempFolder();
         Fuzz.Run(60, random =>
         {
             var har = Visit();
@@ -39,9 +41,40 @@ public sealed class HarReaderTests
             }
 
             var encoding = Fuzz.OneOf(random, new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode);
-            Assert.Equal(
-                expected, Har.Convert([.. encoding.Preamble, .. encoding.GetBytes(har.Add("", "CONNECT shop.test:443", "").Text)]));
+            File.WriteAllText(folder.At("visit.har"), har.Add("", "CONNECT shop.test:443", "").Text, encoding);
+            Assert.True(RecordedTest.ReadFile(folder.At("visit.har")).TryGet(out var file, out _));
+            Assert.Equal(expected, Har.Convert(file));
         });
+    }
+
+    [Theory]
+    [InlineData("visit.har", "22FC22", "visit.har isn't UTF-8 text. Save it as UTF-8")]
+    [InlineData("visit.har", "EFBBBF22FC22", "visit.har isn't UTF-8 text. Save it as UTF-8")]
+    [InlineData("visit.har", "FFFE220000DC2200", "visit.har isn't UTF-8 text. Save it as UTF-8")]
+    [InlineData("visit.har", "7B007D00", "visit.har isn't UTF-8 text. Save it as UTF-8")]
+    [InlineData("visit.zip", "504B03041400", "visit.zip is an archive. Unpack it.")]
+    public async Task New_FileThatIsNoText_NamesItAndWhatToDo(string name, string hex, string expected)
+    {
+        using var folder = new TempFolder();
+        await File.WriteAllBytesAsync(folder.At(name), Convert.FromHexString(hex), TestContext.Current.CancellationToken);
+
+        var ended = await OrcaHere.RunAsync(folder.Path, ["new", "--from", name]);
+
+        Assert.Equal(2, ended.ExitCode);
+        Assert.All(expected.Split(". "), sentence => Assert.Contains(sentence, ended.ToString()));
+    }
+
+    [Theory]
+    [InlineData("<meta charset=shift_jis>", "POST /a q=%93%FA%96%7B", "日本")]
+    [InlineData("<meta charset=latin1>", "POST /a q=th%E9", "thé")]
+    [InlineData("<meta charset=latin1>", "GET /a?q=th%E9", "thé")]
+    [InlineData("<meta charset=odd>", "GET /a?q=th%C3%A9", "thé")]
+    [InlineData("", "GET /a?q=th%E9", "/a?q=th%E9")]
+    public void Convert_SubmittedForm_IsReadInTheCharsetOfItsPage(string head, string request, string expected)
+    {
+        var form = $"{head}<form method={request.Split(' ')[0]} action=/a><input name=q><button>Go</button></form>";
+
+        Assert.Contains($"\"{expected}\"", new Har().Page("GET /", form).Page(request, "Hi").Test);
     }
 
     [Fact]
@@ -83,7 +116,9 @@ public sealed class HarReaderTests
     }
 
     [Theory]
-    [InlineData("application/x-www-form-urlencoded", "a=%93%FA%96%7B", """charset=shift_jis").Form(("a", "日本"))""")]
+    [InlineData("application/x-www-form-urlencoded; charset=shift_jis", "a=%93%FA%96%7B", """charset=shift_jis").Form(("a", "日本"))""")]
+    [InlineData("application/x-www-form-urlencoded", "a=%E6%97%A5%E6%9C%AC", """Call().Form(("a", "日本"))""")]
+    [InlineData("application/x-www-form-urlencoded", "a=%93%FA%96%7B", "Uploads: body1.bin for POST /a.")]
     [InlineData("application/octet-stream", "\u00AC\u00ED", "Uploads: body1.bin for POST /a.")]
     [InlineData("", "{}", """Header("Content-Type", "")""")]
     [InlineData(

@@ -60,8 +60,10 @@ internal sealed class ActionSearch(PageSource page, List<StoredText> texts)
             return isForm && navigation.Address.IsSameAs(request.Address) && AreSent(fields, request.Body?.Form ?? []);
         }
 
+        // A query that isn't in the page's charset has no text to type.
+        var isText = !request.Query.Exists(field => field.Value.Contains('\uFFFD'));
         var address = new Uri(navigation.Address.AbsoluteUri.Split('?')[0] + request.Address.Query);
-        return request.Query.Count > 0 && address.IsSameAs(request.Address) && AreSent(fields, request.Query);
+        return isText && request.Query.Count > 0 && address.IsSameAs(request.Address) && AreSent(fields, request.Query);
     }
 
     // Scripts remove hidden and empty fields, and an image button sends where it was hit.

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using System.Web;
 using Orca.Pages.Html;
 using Orca.Pages.Values;
 using Orca.Tool.Recordings.Reading;
@@ -122,7 +123,7 @@ internal sealed partial record StoredText(VisitStep Step, string Field, string T
             return null;
         }
 
-        var address = Shapes.LettersOf(FieldList.Decode(editor.Address.PathAndQuery));
+        var address = Shapes.LettersOf(HttpUtility.UrlDecode(editor.Address.PathAndQuery));
         var searches = from step in pages
                        from field in step.Request.Query
                        where field.Name is "q" or "query" or "search" && address.HasWord(Shapes.LettersOf(field.Value))

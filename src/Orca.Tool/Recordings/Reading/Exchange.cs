@@ -20,6 +20,9 @@ internal sealed class Exchange
 
     public required List<Field> Headers { get; init; }
 
+    /// <summary>Gets the encoding of the query, and of a form that declares none.</summary>
+    public Encoding Charset { get; init; } = Encoding.UTF8;
+
     public required RequestBody? Body { get; set => (field, _isGraphQuery) = (value, null); }
 
     public required ExchangeKind Kind { get; init; }
@@ -52,7 +55,7 @@ internal sealed class Exchange
 
     public bool IsHtml => ContentType.Contains("html");
 
-    public List<Field> Query => field ??= FieldList.OfQuery(Address.Query);
+    public List<Field> Query => field ??= FieldList.OfForm(Address.Query.TrimStart('?'), Charset);
 
     /// <summary>Gets the path, and the route that some applications pass to a script such as <c>index.php</c>.</summary>
     public string Route =>

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Web;
-using Orca.Pages.Html;
 
 namespace Orca.Tool.Recordings.Reading;
 
@@ -28,16 +27,12 @@ internal static partial class FieldList
     public static IEnumerable<string> ValuesOf(this IEnumerable<Field> fields, string name) =>
         fields.Where(field => field.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Select(field => field.Value);
 
-    public static List<Field> OfQuery(string query) => Split(query.TrimStart('?', '#').Split('&'), Decode);
+    public static List<Field> OfQuery(string query) => OfForm(query.TrimStart('?', '#'), Encoding.UTF8);
 
     public static List<Field> OfForm(string body, Encoding charset) =>
         Split(body.Split('&'), text => HttpUtility.UrlDecode(text, charset));
 
     public static List<Field> OfCookies(IEnumerable<string> pairs) => Split(pairs, text => Uri.UnescapeDataString(text.Trim()));
-
-    /// <summary>Decodes a name or a value of a form. One that isn't UTF-8 is from a page in the web's default encoding.</summary>
-    public static string Decode(string text) =>
-        HttpUtility.UrlDecode(text) is var utf8 && !utf8.Contains('\uFFFD') ? utf8 : HttpUtility.UrlDecode(text, Charset.Default);
 
     public static List<Field> OfMultipart(string body)
     {

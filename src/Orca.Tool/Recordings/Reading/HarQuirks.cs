@@ -60,7 +60,7 @@ internal static class HarQuirks
             }
             else if (first is not null)
             {
-                var body = RequestBody.Read(request, first.Exchange.Headers, first.Charset);
+                var body = RequestBody.Read(request, first.Exchange.Headers, first.Exchange.Charset);
                 first.Exchange.Body = body ?? first.Exchange.Body;
                 exchange.Body = exchange.Writes ? exchange.Body : null;
             }
@@ -72,12 +72,10 @@ internal static class HarQuirks
         || entry.Text("_fetchType") == "Service Worker";
 }
 
-/// <summary>An entry of a HAR file, as it is written and as it is read. The character set is that of its page.</summary>
-internal sealed class HarEntry(JsonElement json, Exchange exchange, Encoding charset)
+/// <summary>An entry of a HAR file, as it is written and as it is read.</summary>
+internal sealed class HarEntry(JsonElement json, Exchange exchange)
 {
     public JsonElement Json => json;
 
     public Exchange Exchange => exchange;
-
-    public Encoding Charset => charset;
 }

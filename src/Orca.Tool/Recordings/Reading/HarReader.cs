@@ -15,16 +15,11 @@ internal static partial class HarReader
     private static readonly JsonDocumentOptions Leniently =
         new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = 1_000 };
 
-    public static Outcome<Recording> Read(byte[] file)
+    public static Outcome<Recording> Read(byte[] utf8)
     {
-        if (file is [(byte)'P', (byte)'K', ..] or [0x1F, 0x8B, ..])
-        {
-            return new Problem("The recording is an archive.") { Advice = "Unpack it. In Playwright, record with content: 'embed'." };
-        }
-
         try
         {
-            using var document = JsonDocument.Parse(AsUtf8(file), Leniently);
+            using var document = JsonDocument.Parse(utf8, Leniently);
             var log = document.RootElement.Member("log");
             if (log.Member("entries").ValueKind != JsonValueKind.Array)
             {
@@ -32,12 +27,12 @@ internal static partial class HarReader
             }
 
             List<HarEntry> entries = [];
-            var charset = Charset.Default;
+            var charset = Encoding.UTF8;
             foreach (var entry in log.Items("entries"))
             {
                 if (ReadEntry(entry, entries.LastOrDefault()?.Exchange.Ended ?? DateTimeOffset.UnixEpoch, charset) is { } exchange)
                 {
-                    entries.Add(new(entry, exchange, charset));
+                    entries.Add(new(entry, exchange));
 
                     // The forms of a page are sent in its character set.
                     var ofPage = exchange is { IsHtml: true, Content: [_, ..] html } ? CharsetOf(exchange.ContentType, html) : null;
@@ -57,21 +52,10 @@ internal static partial class HarReader
         }
     }
 
-    private static ReadOnlyMemory<byte> AsUtf8(byte[] file) => file switch
-    {
-        [0xEF, 0xBB, 0xBF, ..] => file.AsMemory(3),
-        [0xFF, 0xFE, ..] => Encoding.Convert(Encoding.Unicode, Encoding.UTF8, file, 2, file.Length - 2),
-        [0xFE, 0xFF, ..] => Encoding.Convert(Encoding.BigEndianUnicode, Encoding.UTF8, file, 2, file.Length - 2),
-        _ when System.Text.Unicode.Utf8.IsValid(file) => file,
-
-        // It is in a code page, unless only some binary bodies spoil it.
-        _ => Encoding.Convert(file.Contains((byte)0xC3) ? Encoding.UTF8 : Charset.Default, Encoding.UTF8, file),
-    };
-
     private static Encoding? CharsetOf(string type, string text) =>
         Charset.OfContentType(type) ?? (type.Contains("html") ? Charset.Find(MetaCharset().Match(text).Groups[1].Value) : null);
 
-    private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd, Encoding charset)
+    private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd, Encoding ofPage)
     {
         var (request, response) = (entry.Member("request"), entry.Member("response"));
         var method = request.Text("method").Trim().ToUpperInvariant();
@@ -89,6 +73,10 @@ internal static partial class HarReader
         var declared = KindOf(Either(headers.ValueOf("Sec-Fetch-Dest"), entry.Text("_resourceType")), method);
         var kind = isStream ? ExchangeKind.Stream : declared ?? GuessKind(method, address, headers, type, redirectsTo is not null);
         var (content, isCut) = kind is ExchangeKind.Asset || HasNoText() ? ("", false) : ReadContent(response.Member("content"), type);
+
+        // Scripts encode their fields as UTF-8, whatever the page declares.
+        var isNavigation = kind is ExchangeKind.Page || headers.ValueOf("Sec-Fetch-Mode") == "navigate";
+        var charset = isNavigation ? ofPage.AsciiCompatible() : Encoding.UTF8;
         return new()
         {
             Began = ReadTime(entry.Text("startedDateTime")) ?? lastEnd,
@@ -96,6 +84,7 @@ internal static partial class HarReader
             Method = method,
             Address = address,
             Headers = headers,
+            Charset = charset,
             Body = RequestBody.Read(request, headers, charset),
             Kind = kind,
             IsCached = HarQuirks.IsCached(entry, method),

@@ -18,7 +18,7 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
     public List<Field> Fields => Form ?? (Text is "" ? [] : [new("", Text)]);
 
     /// <summary>Returns the body, which is empty if the request has only its type, or null if it has neither.</summary>
-    public static RequestBody? Read(JsonElement request, List<Field> headers, Encoding ofPage)
+    public static RequestBody? Read(JsonElement request, List<Field> headers, Encoding ofForms)
     {
         var data = request.Member("postData");
         var body = new RequestBody(headers.ValuesOf("Content-Type").FirstOrDefault(data.Text("mimeType")));
@@ -37,7 +37,7 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
         }
 
         var isListed = text is "";
-        text = isListed ? TextOf(listed, size) : text;
+        text = isListed ? TextOf(listed, size, declared ?? ofForms) : text;
         if (text is "")
         {
             return size > 0 ? body with { IsMissing = true } : Empty(request, headers);
@@ -46,7 +46,7 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
         var hasFields = isListed || (body.ContentType.Contains("urlencoded", StringComparison.OrdinalIgnoreCase) && text.Contains('='));
         if (hasFields && LooseJson.Parse(text) is null)
         {
-            return AsForm(text, body.ContentType, ofPage);
+            return AsForm(text, body.ContentType, declared ?? ofForms);
         }
 
         var isBinary = bytes is null ? StandsForBytes(text, size, declared) : declared is null && !Utf8.IsValid(bytes);
@@ -86,15 +86,19 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
         return text.Contains('\uFFFD') ? size != Encoding.UTF8.GetByteCount(text) : declared is null && size == text.Length;
     }
 
-    private static RequestBody AsForm(string text, string type, Encoding ofPage)
+    private static RequestBody AsForm(string text, string type, Encoding encoding)
     {
-        var declared = Charset.OfContentType(type);
-        var encoding = Utf8.IsValid(HttpUtility.UrlDecodeToBytes(text)) ? Encoding.UTF8 : declared ?? ofPage;
-        return new(declared is null ? $"{type}; charset={encoding.WebName}" : type, Form: FieldList.OfForm(text, encoding));
+        if (encoding is UTF8Encoding && !Utf8.IsValid(HttpUtility.UrlDecodeToBytes(text)))
+        {
+            return new(type, IsBinary: true);
+        }
+
+        var isDeclared = Charset.OfContentType(type) is not null;
+        return new(isDeclared ? type : $"{type}; charset={encoding.WebName}", Form: FieldList.OfForm(text, encoding));
     }
 
     // Some programs list the fields as they were sent, and others decoded.
-    private static string TextOf(List<Field> listed, double size)
+    private static string TextOf(List<Field> listed, double size, Encoding encoding)
     {
         if (listed is [{ Name: ['{' or '[', ..] json, Value: "" }])
         {
@@ -103,7 +107,7 @@ internal sealed record RequestBody(string ContentType, string Text = "", List<Fi
 
         var joined = Join(text => text);
         var isAsSent = size > 0 ? joined.Length == size : Uri.UnescapeDataString(joined) != joined;
-        return isAsSent ? joined : Join(Uri.EscapeDataString);
+        return isAsSent ? joined : Join(text => HttpUtility.UrlEncode(text, encoding));
 
         string Join(Func<string, string> write) => string.Join('&', listed.Select(field => $"{write(field.Name)}={write(field.Value)}"));
     }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using System.Web;
 using Orca.Pages.Forms;
 using Orca.Pages.Html;
 using Orca.Pages.Loading;
@@ -102,7 +103,8 @@ internal static partial class Selector
     }
 
     public static bool IsSameAs(this Uri address, Uri other) => address.HasOriginOf(other)
-        && FieldList.Decode(address.PathAndQuery.Split('#')[0]).TrimEnd('?') == FieldList.Decode(other.PathAndQuery).TrimEnd('?');
+        && HttpUtility.UrlDecode(address.PathAndQuery.Split('#')[0]).TrimEnd('?')
+            == HttpUtility.UrlDecode(other.PathAndQuery).TrimEnd('?');
 
     private static Uri? NextAddress(Exchange last, ExchangeKind kind)
     {

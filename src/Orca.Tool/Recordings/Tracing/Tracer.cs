@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using System.Web;
 using Orca.Execution.Requests;
 using Orca.Pages.Html;
 using Orca.Pages.Values;
@@ -254,11 +255,11 @@ internal sealed partial class Tracer(Journey journey, VisitStep step, Origins or
         }
 
         Value TracePair(string pair) => pair.Split('=', 2) is [var name, var value]
-            ? Value.Join(Escape(name, TraceName(FieldList.Decode(name))), "=", TraceValue(name, value))
-            : Escape(pair, Trace("", FieldList.Decode(pair)));
+            ? Value.Join(Escape(name, TraceName(HttpUtility.UrlDecode(name))), "=", TraceValue(name, value))
+            : Escape(pair, Trace("", HttpUtility.UrlDecode(pair)));
 
         Value TraceValue(string name, string value) =>
-            Escape(value, Trace(FieldList.Decode(name), FieldList.Decode(value), Shapes.TopicOf(segments)));
+            Escape(value, Trace(HttpUtility.UrlDecode(name), HttpUtility.UrlDecode(value), Shapes.TopicOf(segments)));
 
         static Value Escape(string written, Value traced) => traced switch
         {
