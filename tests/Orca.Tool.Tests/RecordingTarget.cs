@@ -17,6 +17,8 @@ internal sealed class RecordingTarget(WebApplication server) : IAsyncDisposable
 
     public bool Fails { get; set; }
 
+    public string? ContentType { get; set; }
+
     public Task FirstRequest => _first.Task;
 
     public static async Task<RecordingTarget> StartAsync()
@@ -39,6 +41,7 @@ internal sealed class RecordingTarget(WebApplication server) : IAsyncDisposable
         using var body = new StreamReader(request.Body);
         Requests.Enqueue($"{request.Method} {request.Path}{request.QueryString}|{request.ContentType}|{request.Headers.Authorization}|{await body.ReadToEndAsync()}");
         _first.TrySetResult();
+        context.Response.ContentType = ContentType;
         (context.Response.StatusCode, context.Response.Headers.Location) = (fails ? 500 : 200, "/orders/7");
         await context.Response.WriteAsync(fails ? $"Who is {request.Headers.Authorization.ToString().Split(' ')[^1]}?" : """{ "token": "abc", "items": [ { "id": 42 } ] }""");
     }

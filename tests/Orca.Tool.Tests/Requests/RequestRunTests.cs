@@ -37,6 +37,21 @@ public sealed class RequestRunTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Run_HttpFileAndAnUnknownCharset_ReadsTheResponse()
+    {
+        await using var target = await RecordingTarget.StartAsync();
+        target.ContentType = "application/json; charset=utf8mb4";
+        _folder.Write("Shop.http", Shop.Replace("http://localhost:5001", target.Url));
+        _folder.Write("note.txt", "");
+
+        var ended = await OrcaHere.RunAsync(_folder.Path, ["run", "Shop.http", "--once"]);
+
+        Assert.True(ended.ExitCode == ExitCode.Passed, ended.ToString());
+        Assert.Contains(target.Requests, request => request.Contains("|Bearer abc|", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

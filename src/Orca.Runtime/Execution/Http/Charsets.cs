@@ -41,25 +41,24 @@ internal sealed class Charsets : EncodingProvider
             ? type.CharSet
             : null);
 
-    /// <summary>Returns the encoding with a label, or UTF-8 if there is none.</summary>
-    public static Encoding Find(string? label)
+    public override Encoding? GetEncoding(int codepage) => null;
+
+    public override Encoding? GetEncoding(string name) =>
+        name is not null && _encodings.TryGetValue(name, out var encoding) ? encoding : null;
+
+    /// <summary>Returns the encoding that .NET has for a label, or UTF-8 if it has none.</summary>
+    private static Encoding Find(string? label)
     {
+        var name = label?.Trim('"', '\'') ?? "utf-8";
         try
         {
-            return label?.Trim('"', '\'') is { } name ? CodePagesEncodingProvider.Instance.GetEncoding(name) ?? FindByNumber(name) ?? Encoding.GetEncoding(name) : Encoding.UTF8;
+            return CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
         }
         catch (Exception e) when (e is ArgumentException or NotSupportedException)
         {
             return Encoding.UTF8;
         }
     }
-
-    public override Encoding? GetEncoding(int codepage) => null;
-
-    public override Encoding? GetEncoding(string name) => name is not null && _encodings.TryGetValue(name, out var encoding) ? encoding : null;
-
-    private static Encoding? FindByNumber(string name) =>
-        name.StartsWith("cp", StringComparison.OrdinalIgnoreCase) && ushort.TryParse(name.AsSpan(2), out var page) ? CodePagesEncodingProvider.Instance.GetEncoding(page) : null;
 
     private string Adopt(string label)
     {

@@ -18,6 +18,8 @@ public class ResponseBodyTests
     [InlineData("ISO-8859-1", "F6", "ö")]
     [InlineData("utf8", "C3B6", "ö")]
     [InlineData("\"no such\"", "C3B6", "ö")]
+    [InlineData("utf8mb4", "C3B6", "ö")]
+    [InlineData("utf-7", "C3B6", "ö")]
     public async Task Charset_AnyLabel_IsReadWithoutChangingTheHost(string label, string hex, string text)
     {
         var bytes = Convert.FromHexString($"22{hex}22");
@@ -35,6 +37,7 @@ public class ResponseBodyTests
         });
 
         Assert.Throws<ArgumentException>(() => Encoding.GetEncoding("utf8"));
+        Assert.Throws<ArgumentException>(() => Encoding.GetEncoding("windows-1252"));
     }
 
     [Theory]
