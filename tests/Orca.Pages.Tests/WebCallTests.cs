@@ -25,6 +25,41 @@ public sealed class WebCallTests
             site.Log.Select(got => $"{got.Method}|{got.Headers["X-Token"]}|{got.Headers.ContentType}|{got.Headers.Origin}|{got.Body}"));
     }
 
+    [Theory]
+    [InlineData("utf8mb4", "utf-8", "C3A9", "é")]
+    [InlineData("\"no such\"", "utf-8", "C3A9", "é")]
+    [InlineData("cp1251", "utf-8", "C6", "Ж")]
+    public async Task Page_WithAnyCharset_IsReadAsInABrowser(string label, string meta, string hex, string expected)
+    {
+        await using var site = await Site.StartAsync(async context =>
+        {
+            context.Response.ContentType = $"text/html; charset={label}";
+            await context.Response.WriteAsync($"<meta charset={meta}><p>");
+            await context.Response.Body.WriteAsync(Convert.FromHexString(hex));
+        });
+
+        await site.VisitAsync((page, _) =>
+        {
+            Assert.Equal(expected, page.Read("p"));
+            return Task.CompletedTask;
+        });
+    }
+
+    [Fact]
+    public async Task Call_ResponseWithAnUnknownCharset_IsReadAsUtf8()
+    {
+        await using var site = await Site.StartAsync(context =>
+        {
+            context.Response.ContentType = "application/json; charset=utf8mb4";
+            return context.Response.WriteAsync("""{"name":"thé"}""");
+        });
+        string? name = null;
+
+        var result = await site.RunAsync(async (user, ct) => name = (await user.Call().SendAsync("GET", "/", ct)).Json("name"));
+
+        Assert.Equal((1, "thé"), (result.Report!.Totals.Ok, name));
+    }
+
     [Fact]
     public async Task Body_WithACharsetOrNoType_IsSentAsDeclared()
     {
