@@ -40,7 +40,7 @@ const read = file => {
   const body = statSync(file).isDirectory()
     ? list(file).map(entry => `- [${path.relative(file, entry)}](${path.relative(path.dirname(file), entry)})`).join('\n')
     : ['````' + (path.extname(file).slice(1) || 'text'), readFileSync(file, 'utf8').trimEnd(), '````'].join('\n');
-  return `---\n_noindex: true\n---\n\n# ${file}\n\n${body}\n`;
+  return `# ${file}\n\n${body}\n`;
 };
 
 /** @type {(file: string) => string} */
