@@ -85,17 +85,15 @@ public sealed record Scenario
     {
         var measured = LoadTimes.Of(this).Within(warmUp, End);
         var (from, to) = measured.Periods.FirstOrDefault((warmUp, warmUp));
-        var length = Min(measured.Length / 4, TimeSpan.FromSeconds(10));
+        var length = TimeSpan.Min(measured.Length / 4, TimeSpan.FromSeconds(10));
         if (to - from >= TimeSpan.FromSeconds(2))
         {
-            return (from, from + Min(length, (to - from) / 2));
+            return (from, from + TimeSpan.Min(length, (to - from) / 2));
         }
 
         // A brief period has too few arrivals to halve it. If it is shorter than the quarter, the next one adds to them.
         var missing = length - (to - from);
         var next = measured.Periods.ElementAtOrDefault(1);
-        return (from, missing > TimeSpan.Zero ? next.From + Min(missing, (next.To - next.From) / 2) : from + length);
-
-        static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+        return (from, missing > TimeSpan.Zero ? next.From + TimeSpan.Min(missing, (next.To - next.From) / 2) : from + length);
     }
 }

@@ -237,9 +237,9 @@ internal sealed class ClosedLoadScheduler
 
     private TimeSpan NextEvent()
     {
-        var next = Min(_nextChange ?? TimeSpan.MaxValue, Blocks.NextEvent(_account.UpTo));
+        var next = TimeSpan.Min(_nextChange ?? TimeSpan.MaxValue, Blocks.NextEvent(_account.UpTo));
         var newest = _timeline!.Current;
-        return ReferenceEquals(newest, _share) ? next : Min(next, newest.From > _account.UpTo ? newest.From : _account.UpTo);
+        return ReferenceEquals(newest, _share) ? next : TimeSpan.Min(next, TimeSpan.Max(newest.From, _account.UpTo));
     }
 
     private void Apply(TimeSpan at)
@@ -395,7 +395,7 @@ internal sealed class ClosedLoadScheduler
         if (_account.Working > 0 && _run.Lease.Holds(now))
         {
             var beforeSnapshot = TimeSpan.FromTicks(_interval.Ticks - ((at + AccountBeforeSnapshot).Ticks % _interval.Ticks));
-            next = Math.Min(next, Math.Min(now + _run.Clock.Units(Min(AccountEvery, beforeSnapshot)), _run.Lease.Until));
+            next = Math.Min(next, Math.Min(now + _run.Clock.Units(TimeSpan.Min(AccountEvery, beforeSnapshot)), _run.Lease.Until));
         }
 
         return next;
@@ -409,8 +409,6 @@ internal sealed class ClosedLoadScheduler
             user.IsActive = false;
         }
     }
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     private readonly record struct Hold(ClosedUser User, long Until, bool FailedToStart);
 }

@@ -190,8 +190,8 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
         }
 
         // The next fetch may take twice as long, and a JWT's expiry is rounded down to a second.
-        var earliest = Max(lifetime / 2, Second / 2);
-        var latest = Max(earliest, Min(lifetime * 0.8, lifetime - (2 * clock.GetElapsedTime(asked)) - Second));
+        var earliest = TimeSpan.Max(lifetime / 2, Second / 2);
+        var latest = TimeSpan.Max(earliest, TimeSpan.Min(lifetime * 0.8, lifetime - (2 * clock.GetElapsedTime(asked)) - Second));
         (_current, _lifetime) = (new(issued.Value, After(asked, lifetime)), lifetime);
         _nextAt = After(asked, earliest + ((latest - earliest) * draw()));
     }
@@ -199,8 +199,8 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
     private void Pause(TokenException failure)
     {
         var share = Math.Pow(2, Math.Min(_failures++, 3)) / 16;
-        var pause = Max(Second, (_lifetime ?? UsualLifetime) * share) * (0.75 + (draw() / 2));
-        _nextAt = failure.IsFinal ? long.MaxValue : After(clock.GetTimestamp(), Max(pause, failure.RetryAfter));
+        var pause = TimeSpan.Max(Second, (_lifetime ?? UsualLifetime) * share) * (0.75 + (draw() / 2));
+        _nextAt = failure.IsFinal ? long.MaxValue : After(clock.GetTimestamp(), TimeSpan.Max(pause, failure.RetryAfter));
         _failure = failure;
     }
 
@@ -214,7 +214,7 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
         }
 
         // Never at once, because a driven clock would then call back inside the lock.
-        var wait = Max(TimeSpan.FromMilliseconds(1), clock.GetElapsedTime(clock.GetTimestamp(), _nextAt));
+        var wait = TimeSpan.Max(TimeSpan.FromMilliseconds(1), clock.GetElapsedTime(clock.GetTimestamp(), _nextAt));
         using (ExecutionContext.SuppressFlow())
         {
             _timer = clock.CreateTimer(static token => _ = ((Token)token!).FetchIfDueAsync(), this, wait, Timeout.InfiniteTimeSpan);
@@ -222,10 +222,6 @@ internal sealed class Token(Func<Task<IssuedToken>> fetch, TimeProvider clock, F
     }
 
     private long After(long timestamp, TimeSpan time) => timestamp + (long)(time.TotalSeconds * clock.TimestampFrequency);
-
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
-
-    private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 }
 
 /// <summary>A token, and the timestamp at which it expires.</summary>

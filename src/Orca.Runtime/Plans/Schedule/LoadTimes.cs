@@ -44,7 +44,8 @@ internal sealed class LoadTimes
         return new(periods);
     }
 
-    public LoadTimes Within(TimeSpan from, TimeSpan to) => new(Periods.Select(period => (Max(period.From, from), Min(period.To, to))));
+    public LoadTimes Within(TimeSpan from, TimeSpan to) =>
+        new(Periods.Select(period => (TimeSpan.Max(period.From, from), TimeSpan.Min(period.To, to))));
 
     public LoadTimes Without(TimeSpan from, TimeSpan to) =>
         new(Within(TimeSpan.Zero, from).Periods.Concat(Within(to, TimeSpan.MaxValue).Periods));
@@ -55,7 +56,7 @@ internal sealed class LoadTimes
         var sum = TimeSpan.Zero;
         for (var i = CountEdgesBefore(from) / 2 * 2; i < _edges.Count && _edges[i] < to; i += 2)
         {
-            sum += Max(TimeSpan.Zero, Min(_edges[i + 1], to) - Max(_edges[i], from));
+            sum += TimeSpan.Max(TimeSpan.Zero, TimeSpan.Min(_edges[i + 1], to) - TimeSpan.Max(_edges[i], from));
         }
 
         return sum;
@@ -66,8 +67,4 @@ internal sealed class LoadTimes
         CountEdgesBefore(at) is > 0 and var edges && edges % 2 == 0 ? at - _edges[edges - 1] : TimeSpan.Zero;
 
     private int CountEdgesBefore(TimeSpan at) => _edges.BinarySearch(at) is var found && found >= 0 ? found : ~found;
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
-
-    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }

@@ -77,8 +77,8 @@ internal sealed class IntervalBuilder(RunStarted started)
         HttpMeasurement.Figures.AddSince(all.Http, http, null, Plan.Precision);
         var planned = Planned[scenario];
         var (from, to) = part == MeasuredPart.WarmUp
-            ? (bounds.From, Min(bounds.To, Plan.WarmUp))
-            : (Max(bounds.From, Plan.WarmUp), bounds.To);
+            ? (bounds.From, TimeSpan.Min(bounds.To, Plan.WarmUp))
+            : (TimeSpan.Max(bounds.From, Plan.WarmUp), bounds.To);
         var hasPlan = !bounds.Correction && from < to;
         return new()
         {
@@ -217,23 +217,19 @@ internal sealed class IntervalBuilder(RunStarted started)
         var isLast = !bounds.Correction && bounds.To.Ticks % started.Interval.Ticks != 0;
         if (isLast && Plan.Iterations is not null && lastEnd > bounds.From && sets.TrueForAll(set => set.Interrupted == 0))
         {
-            return Max(Min(lastEnd - bounds.From, length), Min(longest, started.Interval)).TotalSeconds;
+            return TimeSpan.Max(TimeSpan.Min(lastEnd - bounds.From, length), TimeSpan.Min(longest, started.Interval)).TotalSeconds;
         }
 
         if (isLast && bounds.From < Plan.Duration && bounds.To > Plan.Duration)
         {
-            return Min(length, Plan.Duration + longest - bounds.From).TotalSeconds;
+            return TimeSpan.Min(length, Plan.Duration + longest - bounds.From).TotalSeconds;
         }
 
         var isSliver = bounds.To < Plan.Duration && length < started.Interval / 10;
-        return bounds.From >= Plan.Duration || isSliver ? Max(length, started.Interval).TotalSeconds : bounds.Seconds;
+        return bounds.From >= Plan.Duration || isSliver ? TimeSpan.Max(length, started.Interval).TotalSeconds : bounds.Seconds;
     }
 
     private static ReadOnlyMemory<byte> Compress(Histogram times) => times.Count == 0 ? default : HdrEncoding.EncodeCompressed(times);
 
     private static double? P99(Histogram times) => times.Count == 0 ? null : TimeStatistics.Milliseconds(times.ValueAt(99));
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
-
-    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }

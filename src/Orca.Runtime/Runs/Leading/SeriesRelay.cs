@@ -39,9 +39,10 @@ internal sealed class SeriesRelay(LeaderOptions options, RunLedger ledger, TimeS
             samples.Add(new(from, from, []));
         }
 
-        for (var to = Min(from + length, end); from < to && to + delay <= runTime; (from, to) = (to, Min(to + length, end)))
+        for (var to = TimeSpan.Min(from + length, end); from < to && to + delay <= runTime; to = TimeSpan.Min(to + length, end))
         {
             samples.Add(new(from, to, Read(from, to, failures)));
+            from = to;
         }
 
         _readTo = from;
@@ -71,8 +72,6 @@ internal sealed class SeriesRelay(LeaderOptions options, RunLedger ledger, TimeS
             }
         }
     }
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     private Register ToRegister(SeriesSample sample) =>
         new($"{++_published % SamplesKept}", RunVersion.Count(version, _published), StoredResults.Encode(sample));

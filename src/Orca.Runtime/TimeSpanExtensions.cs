@@ -1,0 +1,12 @@
+namespace Orca;
+
+/// <summary>Gives times the two methods that <see cref="Math"/> has for numbers.</summary>
+internal static class TimeSpanExtensions
+{
+    extension(TimeSpan)
+    {
+        public static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+
+        public static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
+    }
+}
