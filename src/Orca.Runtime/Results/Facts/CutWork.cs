@@ -15,6 +15,9 @@ internal readonly record struct CutWork(long Count, double InRate)
 
     private const int Samples = 100;
 
+    /// <summary>Gets how long after the end they were cut.</summary>
+    public TimeSpan Grace { get; private init; }
+
     public static CutWork Find(JudgedWork judged, int scenario, RunWindow measured)
     {
         var (work, planned) = (judged.Measured[scenario], judged.Planned[scenario]);
@@ -27,7 +30,7 @@ internal readonly record struct CutWork(long Count, double InRate)
         var usual = planned.IsOpenOnly
             ? OfArrivals(judged, scenario, measured, cut: Math.Max(0, work.Interrupted - (stuck?.Canceled.Stuck ?? 0)))
             : stuck is null ? OfUsers(work) : default;
-        return work.ResponseOk.Count < FewestFinished ? usual with { InRate = 0 } : usual;
+        return usual with { InRate = work.ResponseOk.Count < FewestFinished ? 0 : usual.InRate, Grace = judged.Plan.Grace };
     }
 
     // The times of the first arrivals say how many the grace period must cut. A backlog shows in fewer that finished.

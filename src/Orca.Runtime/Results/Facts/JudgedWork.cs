@@ -123,7 +123,6 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         _rates[scenario] ??= new(work.Measured[scenario], work.WarmUp[scenario], planned[scenario], WindowOf(scenario, to))
         {
             DistanceSpread = DistanceSpread,
-            Grace = plan.Grace,
             Cut = CutWork.Find(this, scenario, WindowOf(scenario, to)),
             Drones = Drones.Count < 2 ? [] : [.. Drones.Select(drone => work.FindScenario(drone, scenario)).OfType<ScenarioSnapshot>()],
         };

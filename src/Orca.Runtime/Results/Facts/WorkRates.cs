@@ -24,10 +24,8 @@ internal sealed class WorkRates(ScenarioMeasurement work, ScenarioMeasurement wa
 
     public CutWork Cut { get; init; }
 
-    public TimeSpan Grace { get; init; }
-
     public FellBehind FellBehind => _fellBehind ??= planned.IsOpen && Times.Length > TimeSpan.Zero
-        ? new BacklogGrowth(work, warmUp, planned, measured, UsualShareOfOverdue) { Grace = Grace }.Judge(DistanceSpread, Drones)
+        ? new BacklogGrowth(work, warmUp, planned, measured, UsualShareOfOverdue) { Grace = Cut.Grace }.Judge(DistanceSpread, Drones)
         : FellBehind.No;
 
     /// <summary>Gets the share of the interrupted arrivals, and of the steps and requests that they were in, that rates count.</summary>
