@@ -43,7 +43,7 @@ internal sealed partial class RequestMeter
         if (_response is null && failure is OperationCanceledException && IsOvertaken)
         {
             // The winner has the call's time.
-            Record(Measure() with { Status = (int)HttpStatusCode.OK, GrpcStatus = GrpcCancelled }, "canceled by hedging");
+            Record(TakeMeasurement() with { Status = (int)HttpStatusCode.OK, GrpcStatus = GrpcCancelled }, "canceled by hedging");
             return true;
         }
 
@@ -59,7 +59,7 @@ internal sealed partial class RequestMeter
             return false;
         }
 
-        var measured = Measure() with { Status = (int)HttpStatusCode.OK, GrpcStatus = status, Total = Elapsed };
+        var measured = TakeMeasurement() with { Status = (int)HttpStatusCode.OK, GrpcStatus = status, Total = Elapsed };
         Record(measured, GrpcStatus.Prefix + GrpcStatus.NameOf(status));
         return true;
     }

@@ -24,7 +24,8 @@ internal sealed partial class RequestMeter
         }
 
         isComplete &= total >= 0;
-        var (status, grpc) = ((int)_response!.StatusCode, IsGrpc ? ReadGrpcStatus(isComplete) : null);
+        var status = (int)_response!.StatusCode;
+        var grpc = IsGrpc ? ReadGrpcStatus(isComplete) : null;
         var isEndlessRedirect = FollowRedirects(status, FindEndpoint(_request!));
         var grpcName = grpc is { } code ? GrpcStatus.Prefix + GrpcStatus.NameOf(code) : null;
         var failure = isEndlessRedirect ? Failure(HttpMeasurement.TooManyRedirects, $"more than {HttpExchange.MaxRedirects} redirects")
@@ -32,7 +33,7 @@ internal sealed partial class RequestMeter
             : grpc is > 0 && !_expected.ContainsGrpc(grpc.Value) ? Failure(grpcName!, GrpcMessage)
             : FindGraphQlError(isComplete) is { } error ? Failure(HttpMeasurement.GraphQl, error)
             : null;
-        var measured = Measure() with
+        var measured = TakeMeasurement() with
         {
             Status = status,
             GrpcStatus = grpc,
@@ -151,12 +152,13 @@ internal sealed partial class RequestMeter
         return number;
     }
 
-    private RequestMeasurement Measure()
+    /// <summary>Begins the measurement of this request, and forgets its endpoint, because a redirect leads to another.</summary>
+    private RequestMeasurement TakeMeasurement()
     {
         var endpoint = FindEndpoint(_request!);
-
-        // A redirect leads to another endpoint.
-        (_endpoint, _known, _number) = (null, null, -1);
+        _endpoint = null;
+        _known = null;
+        _number = -1;
         return new(_step, endpoint)
         {
             IsResent = IsResent,
@@ -187,27 +189,40 @@ internal sealed partial class RequestMeter
             Step!.CountOpenBody(-1);
         }
 
-        if (!IsOfOtherHost)
+        var recorder = user.Load.Recorder;
+        var hasFailed = measured.Failure is not null;
+        var isAsset = _request is UserRequest { IsAsset: true };
+        var isOfStart = !IsOfOtherHost && user.Load.StartWatch.Watches(user) && !_isCarrier && !isAsset;
+        using var secrets = hasFailed || isOfStart || recorder.HasTranscript ? HideSecrets(hasFailed || IsOfOtherHost) : default;
+        if (IsOfOtherHost)
         {
-            RecordEndpoint(measured, outcome);
-            return;
+            recorder.OtherClients.Record(_owner.Part, measured);
+        }
+        else
+        {
+            RecordEndpoint(measured, isOfStart);
         }
 
-        var recorder = user.Load.Recorder;
-        using var secrets = measured.Failure is not null || recorder.HasTranscript ? HideSecrets(hasFailed: true) : default;
-        recorder.OtherClients.Record(_owner.Part, measured);
-        if (recorder.HasTranscript)
+        if (recorder.HasTranscript && (hasFailed || IsOfOtherHost || !isAsset))
         {
-            recorder.Transcribe(measured, $"{Name} → {outcome ?? $"{measured.Status}"} (other host)", measured.Failure?.Detail());
+            Transcribe(measured, outcome ?? $"{measured.Status}");
         }
     }
 
-    private void RecordEndpoint(in RequestMeasurement measured, string? outcome)
+    private void Transcribe(in RequestMeasurement measured, string outcome)
     {
         var recorder = user.Load.Recorder;
-        var hasFailed = measured.Failure is not null;
-        var isOfStart = user.Load.StartWatch.Watches(user) && !_isCarrier && _request is not UserRequest { IsAsset: true };
-        using var secrets = hasFailed || isOfStart || recorder.HasTranscript ? HideSecrets(hasFailed) : default;
+        if (IsOfOtherHost)
+        {
+            recorder.Transcribe(measured, $"{Name} → {outcome} (other host)", measured.Failure?.Detail());
+            return;
+        }
+
+        recorder.Transcribe(measured, RequestText.Line(_request!, _response, IsResent ? $"{outcome} (resent)" : outcome), Example());
+    }
+
+    private void RecordEndpoint(in RequestMeasurement measured, bool isOfStart)
+    {
         Count(measured);
         if (isOfStart)
         {
@@ -215,7 +230,7 @@ internal sealed partial class RequestMeter
         }
 
         var time = measured.Time;
-        if (recorder.Slowest.Wants(measured.Endpoint, time)
+        if (user.Load.Recorder.Slowest.Wants(measured.Endpoint, time)
             && _owner.Part == MeasuredPart.Measured && measured.Failure?.Kind != HttpMeasurement.Interrupted)
         {
             RecordSlow(measured, time);
@@ -229,11 +244,6 @@ internal sealed partial class RequestMeter
         if (IsAwaited && !IsLastPoll)
         {
             RecordEnd(measured);
-        }
-
-        if (recorder.HasTranscript && (hasFailed || _request is not UserRequest { IsAsset: true }))
-        {
-            recorder.Transcribe(measured, RequestText.Line(_request!, _response, (outcome ?? $"{measured.Status}") + (IsResent ? " (resent)" : "")), Example());
         }
     }
 

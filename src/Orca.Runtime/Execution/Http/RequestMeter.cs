@@ -317,7 +317,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             cause = failure is OperationCanceledException && IsLate && IsCanceledWithItsUser ? ErrorFacts.NotAwaited : cause;
             cause ??= IsWatched ? ErrorFacts.OtherClient : null;
             var missing = IsExpectedMissing(kind) ? null : Failure(kind, message) with { Cause = cause };
-            Record(Measure() with { Total = Elapsed, Failure = missing }, $"{kind}: {message}");
+            Record(TakeMeasurement() with { Total = Elapsed, Failure = missing }, $"{kind}: {message}");
         }
     }
 
