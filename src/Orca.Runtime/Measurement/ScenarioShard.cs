@@ -25,7 +25,7 @@ internal sealed class ScenarioShard(int precision)
 
     public PartShard this[MeasuredPart part] => part == MeasuredPart.Measured ? Measured : WarmUp;
 
-    /// <summary>Gets the waits, by the number of their step.</summary>
+    /// <summary>Gets the waits. Each step has two places: one without think time, and then one with it.</summary>
     public WaitTimes?[] AllWaits => Volatile.Read(ref _waits);
 
     public WaitTimes Waits(int step, bool hasThink) =>
@@ -33,7 +33,8 @@ internal sealed class ScenarioShard(int precision)
 
     public WaitTimes? FindWaits(int step, bool hasThink)
     {
-        var (all, index) = (AllWaits, IndexOfWaits(step, hasThink));
+        var all = AllWaits;
+        var index = IndexOfWaits(step, hasThink);
         return (uint)index < (uint)all.Length ? all[index] : null;
     }
 

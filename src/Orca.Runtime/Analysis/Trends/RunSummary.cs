@@ -72,6 +72,7 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
     public static RunSummary Of(RunReport report)
     {
         var settings = PlanFingerprint.ListLines(report.Plan);
+        var published = report.Packages.Take(1).FirstOrDefault(package => LocalVersion.IsPublished(package.Id, package.Version));
         return new(report.RunId, report.Name, report.StartTime ?? report.EndTime, report.Verdict)
         {
             Announced = report.Announced,
@@ -81,12 +82,12 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
             StartedBy = report.StartedBy,
             StoppedBy = report.StoppedBy,
             Team = report.Team,
-            Package = report.Packages.Take(1).FirstOrDefault(package => IsPublished(package) && package.Sha512.Length > 0)?.Id,
+            Package = published?.Sha512.Length > 0 ? published.Id : null,
             IsInterrupted = report.ExitCode == ExitCode.Interrupted,
             Fingerprint = PlanFingerprint.Hash(settings),
             Settings = [.. settings.Where(CanName).Take(MostSettings).Select(setting => PlainText.Cut(setting, LongestSetting))],
             Setup = report.Setup,
-            PackageVersion = report.Packages.Take(1).FirstOrDefault(IsPublished)?.Version,
+            PackageVersion = published?.Version,
             Target = report.Tags.GetValueOrDefault(RunPlan.ServiceTag)
                 ?? report.Target?.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/'),
             Flaw = FindFlaw(report.Verdict) ?? FindOtherLoad(report),
@@ -112,8 +113,6 @@ internal sealed record RunSummary(string Id, string Name, DateTimeOffset Time, V
     private static bool CanName(string setting) =>
         !setting.StartsWith($"parameters.{PlanFingerprint.RequestsParameter}=", StringComparison.Ordinal)
         && !setting.Contains(".headers.", StringComparison.Ordinal) && !setting.Contains(".auth.", StringComparison.Ordinal);
-
-    private static bool IsPublished(ReportedPackage package) => LocalVersion.IsPublished(package.Id, package.Version);
 
     private static string? FindOtherLoad(RunReport report)
     {

@@ -72,8 +72,14 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
 
     public void Begin(UserStep? parent, long now)
     {
-        (_part, _began, _failKind, _failMessage) = (user.PartAt(now), now, null, null);
-        (Use, Expected, _outcome, Activity) = (Use + 1, default, null, default);
+        _part = user.PartAt(now);
+        _began = now;
+        _failKind = null;
+        _failMessage = null;
+        _outcome = null;
+        Use++;
+        Expected = default;
+        Activity = default;
         if (parent != Parent.Step || parent?.Outer != _outerOfParent)
         {
             _outerOfParent = parent?.Outer;
@@ -84,7 +90,9 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
             }
         }
 
-        (Parent, IsOpen, HasRequests) = (new(parent), true, false);
+        Parent = new(parent);
+        IsOpen = true;
+        HasRequests = false;
         _hasThought = false;
         _congestedBefore = user.Activity.CongestedTime(now);
         PollLimit = parent?.PollLimit ?? default;

@@ -22,6 +22,8 @@ internal sealed class Rules(RunOutcome run, int scenario)
 
     private ValidityLimits Limits => run.Plan.Limits;
 
+    private TimeSpan MissingUserTime => _load.UserTimePlanned - _load.UserTime;
+
     /// <summary>Returns the violations of all rules but the thresholds.</summary>
     public static IEnumerable<Violation> Check(RunOutcome run) => !run.Ending.Started ? [] :
     [
@@ -160,12 +162,12 @@ internal sealed class Rules(RunOutcome run, int scenario)
     /// <summary>Returns how much more user time is missing than may be. Zero or less keeps the rule.</summary>
     private TimeSpan FindMissingUserTime() => run.Ending.Aborted is not null
         ? TimeSpan.Zero
-        : _load.UserTimePlanned - _load.UserTime - ((1 - Limits.Delivered) * _load.UserTimePlanned);
+        : MissingUserTime - ((1 - Limits.Delivered) * _load.UserTimePlanned);
 
     /// <summary>Returns whether the missing user time had few iterations, at the pace that users have without a slowdown.</summary>
     private bool AreFewIterationsMissing(double slowdown)
     {
-        var (missing, working) = (_load.UserTimePlanned - _load.UserTime, _load.UserTime * (1 - slowdown));
-        return working > TimeSpan.Zero && (_work.Started - _load.ArrivalsStarted) * (missing / working) < FewestUndelivered;
+        var working = _load.UserTime * (1 - slowdown);
+        return working > TimeSpan.Zero && (_work.Started - _load.ArrivalsStarted) * (MissingUserTime / working) < FewestUndelivered;
     }
 }
