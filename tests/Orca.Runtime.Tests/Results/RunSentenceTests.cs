@@ -20,11 +20,6 @@ public class RunSentenceTests
         "The certificate of localhost:5080 lacks an intermediate, or its root CA is unknown: all 100 iterations failed. "
             + "Put your root CA into the folder 'data', and add --set http.trust=FILE. "
             + "To accept any certificate, add --set http.trust=any.")]
-    [InlineData(
-        Orca.Measurement.HttpMeasurement.NoTunnel,
-        "The proxy tunnel request to proxy 'http://proxy/' failed with status code '502'.\"",
-        "The proxy couldn't reach localhost:5080: all 100 iterations failed. "
-            + "Check the target's address, and the logs of proxy and target.")]
     [InlineData("TimeoutException", "no response within 2 s", "GET /products gave no response within 2 s: all 100 iterations failed. Make the target faster, lower the load, or raise the timeout.")]
     public void Summarize_AllRequestsFail_NamesCauseAndRemedy(string result, string detail, string sentence)
     {

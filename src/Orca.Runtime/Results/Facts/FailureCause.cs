@@ -276,7 +276,7 @@ internal sealed record FailureCause(string What, Advice Advice)
         "HttpRequestException.ConnectionError" => ($"{host} can't be reached ({detail})",
             new("check-network", "Check the target's address, the network, and firewalls.")),
         HttpMeasurement.UnreachableProxy => ($"The proxy for {host} can't be reached ({detail})", ProxyAdvice),
-        HttpMeasurement.NoTunnel when detail.Contains("status code '5", StringComparison.Ordinal) =>
+        HttpMeasurement.NoTunnel when cause is ['5', _, _] =>
             ($"The proxy couldn't reach {host}", new("check-network", "Check the target's address, and the logs of proxy and target.")),
         HttpMeasurement.NoTunnel => ($"The proxy opened no connection to {host} ({detail})", ProxyAdvice),
         "HttpRequestException.NameResolutionError" => ($"The host name '{hostName}' is unknown",

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Orca.Execution.Connections;
 using Orca.Execution.Http;
+using Orca.Results.Facts;
 using static Orca.Tests.Execution.Http.HttpRun;
 
 namespace Orca.Tests.Execution.Http;
@@ -88,6 +89,21 @@ public class SentRequestTests
         await PassAsync(server.Address, (user, ct) => user.Http.GetAsync("/a", ct), new() { Proxy = $"http://me:pw@{proxy.Address.Authority}" });
 
         Assert.Equal([($"{server.Address}a", "Basic bWU6cHc=")], proxy.Requests.Select(request => (request.Path, request.Header("Proxy-Authorization"))));
+    }
+
+    [Theory]
+    [InlineData(502, "The proxy couldn't reach localhost:5080", "Check the target's address, and the logs of proxy and target.")]
+    [InlineData(403, "The proxy opened no connection to localhost:5080", "Check the proxy and its password")]
+    public async Task Proxy_OpensNoTunnel_IsExplainedByItsStatus(int status, string what, string advice)
+    {
+        await using var proxy = new LoopbackServer(_ => $"HTTP/1.1 {status} No\r\nContent-Length: 0\r\n\r\n");
+
+        var measured = await RunAsync(
+            new("https://localhost:5080/"), (user, ct) => user.Http.GetAsync("/a", ct), new() { Proxy = $"{proxy.Address}" });
+
+        var cause = FailureCause.FindAmong([measured.Requests()], measured)!;
+        Assert.StartsWith(what, cause.What);
+        Assert.StartsWith(advice, cause.Advice.Text);
     }
 
     [Theory]
