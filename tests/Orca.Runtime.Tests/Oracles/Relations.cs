@@ -14,21 +14,27 @@ internal static partial class Relations
     /// <summary>Law 19: a second trouble of the generator never turns invalid into failed or passed.</summary>
     public static Violation? OneTroubleLess(Case run, RunReport report)
     {
-        // A threshold can end the run before a late drone has missed anything, a drone has run out of files, or all have given up.
-        var end = report.RunTime.TotalSeconds;
-        var endedFirst = run.DronesGiveUpAt > end
-            || run.Links.Any(link => link.Trouble is Trouble.Late or Trouble.NoFiles && link.At >= end);
-        if (!run.HasHardTroubles || report.Verdict == Verdict.Invalid || endedFirst)
+        if (!run.HasHardTroubles || report.Verdict == Verdict.Invalid)
         {
             return null;
         }
 
-        var milder = run.Links.Index().Where(link => link.Item.IsOfGenerator)
-            .Select(link => run with { Links = run.Links.SetItem(link.Index, new(link.Item.RoundTrip)) })
-            .Concat(run.DronesGiveUpAt is null ? [] : [run with { DronesGiveUpAt = null }]);
+        // A threshold can end the run before a late drone has missed anything, a drone has run out of files, or all have given up.
+        // A milder run can last long enough to meet such a trouble, so it is compared without it.
+        var end = report.RunTime.TotalSeconds;
+        var met = run with
+        {
+            Links = [.. run.Links.Select(link => CameTooLate(link) ? new(link.RoundTrip) : link)],
+            DronesGiveUpAt = run.DronesGiveUpAt > end ? null : run.DronesGiveUpAt,
+        };
+        var milder = met.Links.Index().Where(link => link.Item.IsOfGenerator)
+            .Select(link => met with { Links = met.Links.SetItem(link.Index, new(link.Item.RoundTrip)) })
+            .Concat(met.DronesGiveUpAt is null ? [] : [met with { DronesGiveUpAt = null }]);
         return milder.Select(one => new OracleRun(one).Run()).FirstOrDefault(before => before.Verdict == Verdict.Invalid) is { } invalid
             ? new(19, $"A second trouble turns invalid into {report.Verdict}", $"Before: {invalid.Sentence} After: {report.Sentence}")
             : null;
+
+        bool CameTooLate(Link link) => link.Trouble is Trouble.Late or Trouble.NoFiles && link.At >= end;
     }
 
     private static Violation? SlowerTarget(Case run, RunReport report)
