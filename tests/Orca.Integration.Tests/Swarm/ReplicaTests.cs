@@ -152,7 +152,7 @@ public sealed partial class ReplicaTests : IAsyncLifetime
     [Fact]
     public async Task Key_FromTwoUsersAtOnce_GivesAPrivateRunOnlyToItsStarter()
     {
-        var runner = await StartPrivateRunnerAsync();
+        var runner = await StartRunnerAsync(handsOver: false, shows: IsOwn);
         for (var round = 0; round < 15; round++)
         {
             var request = Short with { Key = $"build-{round}" };
@@ -168,8 +168,8 @@ public sealed partial class ReplicaTests : IAsyncLifetime
     public async Task Key_RepeatedOnAReplicaThatStops_IsRefusedOnlyForNow()
     {
         var request = Short with { Key = "nightly" };
-        await (await StartPrivateRunnerAsync()).StartAsync(request, Ct);
-        var stopping = await StartPrivateRunnerAsync();
+        await (await StartRunnerAsync(handsOver: false, shows: IsOwn)).StartAsync(request, Ct);
+        var stopping = await StartRunnerAsync(handsOver: false, shows: IsOwn);
         await _hosts[^1].Services.GetRequiredService<LedRuns>().StoppingAsync(Ct);
 
         var refusal = await Assert.ThrowsAsync<OrcaStartException>(() => stopping.StartAsync(request, Ct));
@@ -254,31 +254,30 @@ public sealed partial class ReplicaTests : IAsyncLifetime
         return wanted;
     }
 
+    private static bool IsOwn(ClaimsPrincipal user, OrcaRunSummary run) => run.StartedBy == user.Identity!.Name;
+
     private Task<IHost> StartDroneAsync() => StartHostAsync(builder => builder.AddOrcaDrone(options => options.AllowedPackages.Add("*")));
 
     private async Task<IOrcaRunner> StartRunnerAsync(
-        bool handsOver = true, string? folder = null, Func<OrcaAccessRequest, Task<bool>>? rule = null)
+        bool handsOver = true,
+        string? folder = null,
+        Func<OrcaAccessRequest, Task<bool>>? rule = null,
+        Func<ClaimsPrincipal, OrcaRunSummary, bool>? shows = null)
     {
         folder ??= Path.Combine(_shop.Folder, $"reports-{_hosts.Count}");
-        var host = await StartHostAsync(builder => builder.AddOrcaRunner(options =>
+        var host = await StartHostAsync(builder =>
         {
-            options.HandOverRuns = handsOver;
-            options.QueueTimeout = TimeSpan.FromHours(1);
-            options.AllowDelete = true;
-            options.MaxRuns = 100;
-            options.Out = folder;
-        }).Authorize(request => request.Action == OrcaAction.Start || request.StartedBy == request.User.Identity!.Name)
-            .Authorize(rule ?? (_ => Task.FromResult(true))));
-        return host.Services.GetRequiredService<IOrcaRunner>();
-    }
-
-    private async Task<IOrcaRunner> StartPrivateRunnerAsync()
-    {
-        var host = await StartHostAsync(builder => builder.AddOrcaRunner(options =>
-        {
-            options.QueueTimeout = TimeSpan.FromHours(1);
-            options.Out = Path.Combine(_shop.Folder, $"reports-{Guid.NewGuid()}");
-        }).Authorize(_ => true).ShowRuns((user, run) => run.StartedBy == user.Identity!.Name));
+            var runner = builder.AddOrcaRunner(options =>
+            {
+                options.HandOverRuns = handsOver;
+                options.QueueTimeout = TimeSpan.FromHours(1);
+                options.AllowDelete = true;
+                options.MaxRuns = 100;
+                options.Out = folder;
+            }).Authorize(request => request.Action == OrcaAction.Start || request.StartedBy == request.User.Identity!.Name)
+                .Authorize(rule ?? (_ => Task.FromResult(true)));
+            return shows is null ? runner : runner.ShowRuns(shows);
+        });
         return host.Services.GetRequiredService<IOrcaRunner>();
     }
 
