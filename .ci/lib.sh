@@ -144,6 +144,9 @@ launch() {
 # start_redis PORT [OPTION…]
 start_redis() { serve "$work/redis.log" "$1" redis-server --port "$1" --bind 127.0.0.1 --save "" "${@:2}"; }
 
+# redis_bytes PORT: prints the bytes that Redis has received and sent, without a line break.
+redis_bytes() { redis-cli -p "$1" info stats | awk -F : '/^total_net_(in|out)put_bytes/ { sum += $2 } END { printf "%.0f", sum }'; }
+
 # start_nginx: answers each request with 200, and writes its method and URI to $work/access.log. Sets $target.
 start_nginx() {
   local port

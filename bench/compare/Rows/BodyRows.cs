@@ -26,7 +26,7 @@ internal static class BodyRows
 
         var program = await (await settings.InstallAsync()).BuildAsync("bodies");
         await using var target = await Nginx.StartAsync(new(IsRsa: false));
-        var url = $"https://localhost:{target.TlsUrl.Port}/";
+        var url = target.NamedTlsUrl;
         var rounds = await Rounds.RunAsync(
             settings.Rounds,
             ("orca", () => MeasureAsync($"{program} --work crowd --target {url} --set http.connections=perUser")),

@@ -16,7 +16,7 @@ internal static class TlsRows
         foreach (var isRsa in Yardstick.K6.IsThere ? (bool[])[true, false] : [])
         {
             await using var target = await Nginx.StartAsync(new(isRsa));
-            var (row, url) = (isRsa ? "chains.rsa" : "chains.ecdsa", AddressOf(target));
+            var (row, url) = (isRsa ? "chains.rsa" : "chains.ecdsa", target.NamedTlsUrl);
             var options = $"--seconds 60 --target {url} {NewConnections}";
             var rounds = await RunAsync(
                 settings,
@@ -36,7 +36,7 @@ internal static class TlsRows
         }
 
         await using var target = await Nginx.StartAsync(new(IsRsa: false));
-        var (url, seconds) = (AddressOf(target), settings.Seconds);
+        var (url, seconds) = (target.NamedTlsUrl, settings.Seconds);
         var rounds = await RunAsync(settings, MeasureOrcaAsync, MeasureK6Async);
         return [rounds.Beside("first-tls", "slowest", "ms", "k6"), rounds.Beside("first-tls", "slowest", "ms", "before")];
 
@@ -58,8 +58,6 @@ internal static class TlsRows
 
         Task RunToItsEndAsync(string line) => Command.RunAsync($"env --chdir {target.Folder} {line}", Machine.Generator);
     }
-
-    private static string AddressOf(Nginx target) => $"https://localhost:{target.TlsUrl.Port}/";
 
     private static async Task<Rounds> RunAsync(RowSettings settings, Func<Installation, Task<Reading>> ofOrca, Func<Task<Reading>> ofK6)
     {

@@ -19,6 +19,9 @@ internal sealed class Nginx : IAsyncDisposable
 
     public required Uri TlsUrl { get; init; }
 
+    /// <summary>Gets the same address with the name that the certificate has.</summary>
+    public string NamedTlsUrl => $"https://localhost:{TlsUrl.Port}/";
+
     /// <summary>Gets the folder of the files that it serves, which also has what the peers need for the rows on real work.</summary>
     public string Folder => _folder;
 
