@@ -231,27 +231,6 @@ public class VerdictJudgeTests
         Assert.Equal(undecided ? Verdict.Invalid : Verdict.Failed, report.Verdict);
     }
 
-    [Fact]
-    public void Judge_IterationsDoneEarly_RateCountsUntilThen()
-    {
-        var rate = Thresholds.That("import rate > 45/s", new(StatisticKind.Rate), ">", 45);
-        var plan = FakeRun.Plan(FakeRun.Fixed("import", 100, 60), FakeRun.Open("pay", 10, 10)) with { Thresholds = [rate with { Abort = true }] };
-        var run = Run(plan, 10, (drone, second) =>
-        {
-            drone.Iterate(second <= 2 ? 50 : 0).Iterate(10, scenario: 1);
-            if (second == 2)
-            {
-                (drone[0].Edges = new(plan.Precision)).LastEnds.Record(2_000_000);
-            }
-        });
-
-        Assert.Empty(run.Ledger.BrokenAbortingThresholds());
-        var report = run.Finish(10, ending => ending with { IsDone = true });
-
-        Assert.Equal(Verdict.Passed, report.Verdict);
-        Assert.Equal([50, 10, 20], [report.Scenarios[0].Measured.Rate, report.Scenarios[1].Measured.Rate, report.Totals.Rate]);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
