@@ -76,7 +76,6 @@ internal sealed class ServiceBuilder(ServiceProject project, ServiceSettings set
             return problems;
         }
 
-        // The key isn't that of Orca 2.6, which would take a checkout with copied settings for the commit.
         var chosen = await BaselineSettings.ChooseAsync(git, commit.Id, project, settings, ct).ConfigureAwait(false);
         if (!chosen.TryGet(out var files, out problems) || !_cache.Take($"{project.FullPath}@{commit.Id}").TryGet(out _slot, out problems))
         {

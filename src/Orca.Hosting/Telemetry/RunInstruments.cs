@@ -124,7 +124,7 @@ internal sealed class RunInstruments
 
         return increments;
 
-        // The scenario and the outcome come first, as in Orca 2.0.
+        // The scenario and the outcome come first.
         void Count(Counter<long> counter, Tag[] tags, string name, IEnumerable<(string Value, long Count)> counts) => increments.AddRange(
             from counted in counts
             where counted.Count != 0

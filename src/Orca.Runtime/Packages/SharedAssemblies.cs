@@ -41,7 +41,7 @@ internal static partial class SharedAssemblies
         return All.TryGetValue(name, out var host) && needed.Major > host.Major
             ? new Problem($"{package} needs {name} {needed.Major}, but this Orca shares its own {name} {host.ToString(3)} with the packages that it loads.")
             {
-                Advice = $"Let the test reference the package {name} {needed.Major}, and lead the run with Orca 2.1 or later.",
+                Advice = $"Let the test reference the package {name} {needed.Major}.",
             }
             : null;
     }

@@ -5,9 +5,7 @@ namespace Orca.Plans.FileFormat;
 
 /// <summary>Lists the keys of one object of a plan once. Reading, writing, and comparing follow, in the order of the list.</summary>
 /// <typeparam name="T">The record with the values. Its properties have the defaults.</typeparam>
-/// <param name="defaults">
-/// The record without any key, if a key is left out while it has its default, because released versions reject the keys that they lack.
-/// </param>
+/// <param name="defaults">The record without any key, if a key with its default is left out. Stored fingerprints depend on that.</param>
 internal sealed class KeyList<T>(T? defaults = null)
     where T : class
 {

@@ -139,7 +139,6 @@ internal sealed class LeaderView(LeaderOptions options)
                 member.Value.Record, member.Value.Version, Since(member.Value.Known), GetSilence(member.Key), member.Value.IsFinal)
             {
                 MoveVersion = _registers.GetValueOrDefault(MemberRecord.MovePrefix + member.Key).Register.Version,
-                FinishedWith = member.Value.FinishedWith,
             },
             StringComparer.Ordinal);
     }
@@ -232,7 +231,6 @@ internal sealed class LeaderView(LeaderOptions options)
             }
 
             (member.Record, member.Version) = (record, register.Version);
-            member.FinishedWith ??= record.State == MemberState.Finished ? record.Reason : null;
 
             if (record.RunTimeMs is { } runTime)
             {
@@ -325,8 +323,6 @@ internal sealed class LeaderView(LeaderOptions options)
         public Snapshot? Decoded { get; set; }
 
         public bool IsFinal { get; set; }
-
-        public string? FinishedWith { get; set; }
 
         public Register Encode() =>
             Snapshot.Value.IsEmpty && Decoded is not null ? Snapshot with { Value = SnapshotCodec.Encode(Decoded) } : Snapshot;

@@ -89,9 +89,6 @@ internal sealed record MemberView(MemberRecord Record, long Version, TimeSpan Kn
     /// <summary>The version of its last move to another run, or 0.</summary>
     public long MoveVersion { get; init; }
 
-    /// <summary>The reason that it gave when it finished, or null. In its record, the teardown for the swarm replaces that.</summary>
-    public string? FinishedWith { get; init; }
-
     public MemberState State => Record.State;
 
     public bool Leaves => Record.LeavesAtMs is not null;
