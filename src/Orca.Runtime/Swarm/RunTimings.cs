@@ -53,6 +53,9 @@ internal static class RunTimings
     /// <summary>A member counts for the quorum while it was seen so recently.</summary>
     public static readonly TimeSpan SeenWithin = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a run waits for drones that are just starting, if it would have enough but for their protocol.</summary>
+    public static readonly TimeSpan MismatchWait = TimeSpan.FromSeconds(5);
+
     /// <summary>How long before the common start the leader announces it, at most. By then, all members have read it.</summary>
     public static readonly TimeSpan StartAhead = TimeSpan.FromSeconds(2);
 

@@ -57,6 +57,7 @@ internal sealed class WaitingLine
         var behind = ahead.LastOrDefault()?.Run ?? (isHeldUp ? isBusy[true].First().Run : null);
         return new(ahead.Count + 1, run.CountMissing(Drones))
         {
+            LacksOnlyMismatched = !CanBeServed(run) && run.CountMissing(Drones.Select(AsOwn)) == 0,
             IsHeldUp = isHeldUp,
             MinutesLeft = isHeldUp && ahead.Count == 0 ? EstimateMinutes(run, isBusy[false], isBusy[true]) : null,
             BehindRun = behind,
@@ -65,6 +66,8 @@ internal sealed class WaitingLine
                 : other.IsHiddenFrom(run) ? RunDemand.HiddenName
                 : other.Name,
         };
+
+        static ListedDrone AsOwn(ListedDrone drone) => drone with { V = RunDocument.ProtocolVersion };
     }
 
     /// <summary>Returns whether a waiting run can be served, and comes closer to its quorum with a drone.</summary>
@@ -109,6 +112,9 @@ internal sealed class WaitingLine
 internal sealed record LinePlace(int Number, int Lacking)
 {
     public bool CanBeServed => Lacking == 0;
+
+    /// <summary>Whether the swarm can't serve it, but could if all drones had this protocol.</summary>
+    public bool LacksOnlyMismatched { get; init; }
 
     /// <summary>Whether it would have its quorum if other runs didn't have the drones.</summary>
     public bool IsHeldUp { get; init; }

@@ -31,6 +31,35 @@ public sealed class OtherProtocolTests
         Assert.Single(ended.Report!.Events, told => told.Text == sentence);
     }
 
+    [Theory]
+    [InlineData(0, 1, true)]
+    [InlineData(1, 2, true)]
+    [InlineData(1, 3, false)]
+    public void Leader_QuorumLacksOnlyDronesOfOrca2_EndsWithoutItsJoinTimeout(int own, int quorum, bool ends)
+    {
+        AddDrone("other", protocol: 2, beats: 60);
+        _swarm.AddDrones(own);
+
+        var result = _swarm.Lead(DrivenSwarm.Plan(quorum) with { JoinTimeout = TimeSpan.FromMinutes(2) }).Result;
+
+        Assert.Equal(ends, _swarm.World.Run(() => result.IsCompleted, TimeSpan.FromSeconds(10)));
+    }
+
+    [Theory]
+    [InlineData("eu", "protocol version 2")]
+    [InlineData("asia", "No drone joined in location 'asia' within 30 s")]
+    public async Task Leader_DroneOfOrca2InALocation_IsTheCauseOnlyIfThePlanNeedsThatOne(string wanted, string cause)
+    {
+        AddDrone("other", protocol: 2, beats: 60, area: "eu");
+        var plan = DrivenSwarm.Plan(1) with { Locations = [new(wanted, 1)], JoinTimeout = TimeSpan.FromSeconds(30) };
+
+        var result = _swarm.Lead(plan).Result;
+
+        Assert.Equal(wanted == "eu", _swarm.World.Run(() => result.IsCompleted, TimeSpan.FromSeconds(10)));
+        var ended = await _swarm.World.RunAsync(result, TimeSpan.FromMinutes(1));
+        Assert.Contains(cause, Assert.Single(ended.Problems).What, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task GetDrones_OfTwoProtocols_ListsThoseThatAreAlive()
     {
@@ -143,11 +172,11 @@ public sealed class OtherProtocolTests
     }
 
     // Shows itself as a drone of 1.0 does: with a counter, and without the store's time.
-    private void AddDrone(string name, int protocol, int beats) => _ = _swarm.World.NewProcess(name).Start(async () =>
+    private void AddDrone(string name, int protocol, int beats, string area = "") => _ = _swarm.World.NewProcess(name).Start(async () =>
     {
         for (var beat = 1; beat <= beats; beat++)
         {
-            var presence = $$"""{"v":{{protocol}},"drone":"{{name}}","since":"2026-01-02T03:04:05Z","host":"host","version":"{{protocol}}.0.0","counter":{{beat}}}""";
+            var presence = $$"""{"v":{{protocol}},"drone":"{{name}}","since":"2026-01-02T03:04:05Z","host":"host","location":"{{area}}","version":"{{protocol}}.0.0","counter":{{beat}}}""";
             _swarm.Put(_swarm.Names.Drones, [new(name, beat, Encoding.UTF8.GetBytes(presence))], [], null);
             await Task.Delay(RunTimings.Poll, _swarm.World.Time);
         }

@@ -33,14 +33,17 @@ start_leader() {
     --quorum 2 --target "$target" --out "$work/reports" --set "$limits" "${@:5}" && leader=$!
 }
 
-# refuses_drones LEADER-VERSION DRONE-VERSION SWARM: both sides must say so while the leader still waits, and the target gets nothing.
+# refuses_drones LEADER-VERSION DRONE-VERSION SWARM: both sides must say so before the leader's timeout, and the target gets nothing.
+# Today's leader ends long before its own.
 refuses_drones() {
-  local before leader
+  local before leader limit=15 began=$SECONDS
   before="$(count_requests)"
-  start_leader "$1" "$3" "refused-$3" "can't join" --set joinTimeout=15s || return
+  [ "$1" != "$today" ] || limit=120
+  start_leader "$1" "$3" "refused-$3" "can't join" --set "joinTimeout=${limit}s" || return
   await "the drone's refusal" says "$work/drones-$3.log" "$(other_run "$2" "$1")"
-  kill -0 "$leader" || { echo "The refusal came only when the leader gave up." && return 1; }
-  ends 3 wait "$leader" && says "refused-$3.log" "$3-2 $(cannot_join "$1" "$2")" && [ "$(count_requests)" = "$before" ]
+  [ "$1" = "$today" ] || kill -0 "$leader" || { echo "The refusal came only when the leader gave up." && return 1; }
+  ends 3 wait "$leader" && says "refused-$3.log" "$3-2 $(cannot_join "$1" "$2")" && [ "$(count_requests)" = "$before" ] &&
+    ((SECONDS - began < 60))
 }
 
 # lists_drones TOOL-VERSION DRONE-VERSION SWARM

@@ -55,6 +55,7 @@ internal static class RunDecisions
         if (!LocationRules.HasQuorum(run.Plan, joined.Select(member => member.Record.Location)))
         {
             return haveAllAnswered ? NoQuorum(", and there are no others")
+                : LacksOnlyMismatched(run) ? Abort(run, DescribeQuorum(""))
                 : run.WaitedForQuorum < run.Plan.JoinTimeout ? null
                 : run.Transfer?.Unfinished is { } transfer ? Stalled(transfer)
                 : NoQuorum($" within {run.Plan.JoinTimeout.TotalSeconds:0} s");
@@ -89,7 +90,9 @@ internal static class RunDecisions
             Advice = "Check that machine and its link to Redis, raise the plan's joinTimeout, or put the test on a feed with --push FEED.",
         });
 
-        Decision NoQuorum(string when) => Abort(run, LocationRules.FindNotJoined(run, joined) ?? new(
+        Decision NoQuorum(string when) => Abort(run, LocationRules.FindNotJoined(run, joined) ?? DescribeQuorum(when));
+
+        Problem DescribeQuorum(string when) => new(
             $"{joined.Count} of {Figures.Count(quorum.Min, "drone")} joined{when}"
             + (joined.Count > 0 ? $" ({string.Join(", ", joined.Select(member => member.Record.Drone).Order(StringComparer.Ordinal))})" : "")
             + (declined.Count == 0 ? "; none declined." : "; declined: " + string.Join("; ", declined.Select(member => $"{member.Record.Drone}: {member.Record.Reason}")))
@@ -99,8 +102,12 @@ internal static class RunDecisions
         {
             Code = ProblemCode.NoQuorum,
             Advice = AdviseOnQuorum(run),
-        });
+        };
     }
+
+    // A swarm that has enough drones, but of another protocol, won't get more by itself.
+    private static bool LacksOnlyMismatched(RunStatus run) =>
+        run.Place is { LacksOnlyMismatched: true } && run.WaitedForQuorum >= RunTimings.MismatchWait;
 
     // Other runs aren't to blame if their drones wouldn't be enough either.
     private static string DescribeBusy(RunStatus run) => run is { Busy.Count: > 0, Place: { CanBeServed: false } place }
