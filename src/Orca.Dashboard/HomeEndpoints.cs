@@ -82,8 +82,8 @@ internal sealed class HomeEndpoints(
             return await RunPage.ShowAsync(await visible.OfferDeleteAsync(visit, run), run);
         }
 
-        var series = (await visible.ListRowsAsync(visit)).OfType<PastSeries>().FirstOrDefault(row => row.Folder == folder);
-        return series?.Page is { } file ? ShowStored(visit, file) : NotFound(visit);
+        var experiment = (await visible.ListRowsAsync(visit)).OfType<PastExperiment>().FirstOrDefault(row => row.Folder == folder);
+        return experiment?.Page is { } file ? ShowStored(visit, file) : NotFound(visit);
     }
 
     private async Task<IResult> DownloadAsync(Visit visit) =>

@@ -42,7 +42,8 @@ public partial class ElasticsearchOptions
     public string? Folder { get; set; }
 
     /// <summary>
-    /// Gets or sets how the names of the data streams and indexes end: 1 to 80 of <c>a-z</c>, <c>0-9</c>, <c>.</c>, <c>_</c>, and <c>-</c>.
+    /// Gets or sets how the names of the data streams and indexes end: 1 to 80 of <c>a-z</c>, <c>0-9</c>, <c>.</c>, <c>_</c>, and
+    /// <c>-</c>.
     /// Default: the swarm's name.
     /// </summary>
     public string? Namespace { get; set; }

@@ -26,7 +26,7 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
     public bool IsLedElsewhere { get; init; }
 
     /// <summary>Gets the answer of a series, ready to be shown.</summary>
-    internal Analysis.Answers.Answer? Answer { get; init; }
+    internal Analysis.Experiments.ExperimentResult? Experiment { get; init; }
 
     /// <summary>Gets the figures of a step, by its name (<c>home</c>) or its scenario and name (<c>browse/home</c>).</summary>
     /// <param name="name">The name.</param>
@@ -63,9 +63,9 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
     public LoadTestResult EnsurePassed() => ExitCode == Orca.ExitCode.Passed
         ? this
         : throw new LoadTestFailedException(string.Join(Environment.NewLine, [
-            .. Report is null ? [Answer?.Sentence ?? "The load test didn't start."] : DiagnosisText.Headlines(Report),
+            .. Report is null ? [Experiment?.Sentence ?? "The load test didn't start."] : DiagnosisText.Headlines(Report),
             .. Report?.FurtherReasons.Select(reason => reason.Text) ?? [],
-            .. Capacity is null && Leaks is null ? DiagnosisText.Remarks(Report) : Answer!.Notes,
+            .. Capacity is null && Leaks is null ? DiagnosisText.Remarks(Report) : Experiment!.Notes,
             .. Problems.Select(problem => problem.ToString()),
             .. Folder is { } folder ? [$"Report: {Path.Combine(folder, "report.html")}"] : Array.Empty<string>()]));
 }

@@ -51,7 +51,7 @@ public sealed record OrcaRunSummary(string Id, string Name, OrcaRunState State)
 
     internal DateTimeOffset? EndTime { get; init; }
 
-    internal bool IsOfSeries => Tags.ContainsKey(FeedPositions.Name);
+    internal bool IsOfExperiment => Tags.ContainsKey(FeedPositions.Name);
 
     /// <summary>Gets what the summary knows of the plan.</summary>
     internal RunPlan Outline => new()

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Orca.Analysis.Answers;
 using Orca.Analysis.Comparing;
+using Orca.Analysis.Experiments;
 using Orca.Results;
 using Orca.TestKit;
 
@@ -81,8 +81,8 @@ public sealed class CompareCommandTests : IDisposable
         Assert.InRange(StoredRun.ListAlike(_folder.Path, good).Count(), 0, 1);
         if (RunReportJson.Read(report.ToJsonString()).TryGet(out var odd, out _))
         {
-            var answer = new ComparisonAnswer(ComparisonJudge.Compare([good], [odd]));
-            Assert.DoesNotContain("NaN", answer.ToJson() + AnswerText.ToMarkdown(answer) + answer.ToHtml().Split("<script>")[0]);
+            var answer = new ComparisonExperimentResult(ComparisonJudge.Compare([good], [odd]));
+            Assert.DoesNotContain("NaN", answer.ToJson() + ExperimentText.ToMarkdown(answer) + answer.ToHtml().Split("<script>")[0]);
         }
 
         static IEnumerable<JsonNode> Below(JsonNode node) => ((node as JsonObject)?.Select(member => member.Value) ?? node as JsonArray ?? []).OfType<JsonNode>().SelectMany(child => Below(child).Append(child));

@@ -9,7 +9,7 @@ using Orca.Pages.Loading;
 namespace Orca.Blazor.Acting;
 
 /// <summary>Fills a field as a person does, and waits for the server after each event, because the next field may depend on it.</summary>
-internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, Hands hands)
+internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, InputSimulator input)
 {
     // People paste longer texts.
     private const int LongestTyped = 100;
@@ -60,7 +60,7 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
     }
 
     /// <summary>Raises <c>change</c> for the last field, which may enable the button that comes next.</summary>
-    public Task CommitAsync(CancellationToken ct) => DoAsync(() => hands.Commit(), new("", null, []), ct);
+    public Task CommitAsync(CancellationToken ct) => DoAsync(() => input.Commit(), new("", null, []), ct);
 
     // A library's list is a field that can't be typed in, inside something that handles the mouse.
     private static bool OpensList(Node field) =>
@@ -84,14 +84,14 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
         {
             foreach (var (box, sent) in fields.Where(each => each.Node.InputType == "checkbox" || each.Values.Length > 0))
             {
-                await DoAsync(() => _ = sent.Length > 0 == (box["checked"] is null) ? hands.Click(box) : default, filling, ct);
+                await DoAsync(() => _ = sent.Length > 0 == (box["checked"] is null) ? input.Click(box) : default, filling, ct);
             }
         }
         else if (field.Name == "select")
         {
             var value = field["multiple"] is null ? values[0] : JsonSerializer.Serialize(values);
-            await DoAsync(() => hands.Enter(field, value), filling, ct);
-            await DoAsync(() => hands.Commit(), filling, ct);
+            await DoAsync(() => input.Enter(field, value), filling, ct);
+            await DoAsync(() => input.Commit(), filling, ct);
         }
         else
         {
@@ -104,7 +104,7 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
         var takesKeys = field.InputType is null or "text" or "search" or "password" or "email" or "url" or "tel" or "number";
         if (!takesKeys || text.Length is 0 or > LongestTyped || !Events.Reaches(field, OfTyping))
         {
-            await DoAsync(() => hands.Enter(field, text), filling, ct);
+            await DoAsync(() => input.Enter(field, text), filling, ct);
             return;
         }
 
@@ -112,7 +112,7 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
         {
             var key = StringInfo.GetNextTextElement(text, end);
             end += key.Length;
-            await DoAsync(() => hands.Press(field, key == "\n" ? "Enter" : key, text[..end]), filling, ct);
+            await DoAsync(() => input.Press(field, key == "\n" ? "Enter" : key, text[..end]), filling, ct);
         }
 
         if (field.Top != screen.Top)
@@ -132,7 +132,7 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
         foreach (var value in filling.Values)
         {
             Node? choice = null;
-            await DoAsync(() => _ = Find() ? default : hands.Click(field), filling, ct);
+            await DoAsync(() => _ = Find() ? default : input.Click(field), filling, ct);
             if (!await screen.WaitAsync(Find, Patience, ct))
             {
                 lock (screen.Lock)
@@ -143,7 +143,7 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
                 }
             }
 
-            await DoAsync(() => hands.Click(choice!), filling, ct);
+            await DoAsync(() => input.Click(choice!), filling, ct);
 
             bool Find() => (choice = Choices().Except(others).LastOrDefault(IsWanted)) is not null;
 
@@ -169,7 +169,7 @@ internal sealed class Filler(VirtualUser user, Screen screen, Circuit circuit, H
         void Notify()
         {
             var files = screen.Files[field] = field["multiple"] is null ? [file] : [.. screen.Files.GetValueOrDefault(field, []), file];
-            hands.MarkFilled(field);
+            input.MarkFilled(field);
             var described = files.Select((each, index) => new
             {
                 id = index + 1,

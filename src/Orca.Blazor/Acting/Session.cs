@@ -16,15 +16,15 @@ internal sealed class Session
         _user = user;
         Screen = new(page, markup.Top, user.Context.Clock);
         Circuit = new(user, Screen, answers);
-        Hands = new(Screen, Circuit);
-        Filler = new(user, Screen, Circuit, Hands);
+        Input = new(Screen, Circuit);
+        Filler = new(user, Screen, Circuit, Input);
     }
 
     public Screen Screen { get; }
 
     public Circuit Circuit { get; }
 
-    public Hands Hands { get; }
+    public InputSimulator Input { get; }
 
     public Filler Filler { get; }
 
@@ -65,7 +65,7 @@ internal sealed class Session
     {
         try
         {
-            return Hands.HasTyped && gesture.Kind == GestureKind.Click && Events.IsPrevented(Find(gesture), "onmousedown");
+            return Input.HasTyped && gesture.Kind == GestureKind.Click && Events.IsPrevented(Find(gesture), "onmousedown");
         }
         catch (PageException)
         {
@@ -84,9 +84,9 @@ internal sealed class Session
             expected.Begin(Screen);
             var effect = (gesture.Kind, target.Name) switch
             {
-                (GestureKind.Click, _) => Hands.Click(target),
-                (GestureKind.Submit, "form") => Hands.Submit(target, button: null),
-                _ => Hands.Press(target, gesture.Key, TypedBy(gesture.Key, target)),
+                (GestureKind.Click, _) => Input.Click(target),
+                (GestureKind.Submit, "form") => Input.Submit(target, button: null),
+                _ => Input.Press(target, gesture.Key, TypedBy(gesture.Key, target)),
             };
             effect = CheckForm(effect, gesture, target);
 
@@ -136,7 +136,7 @@ internal sealed class Session
         if (effect.Unsubmitted is { } form && gesture.Kind == GestureKind.Submit)
         {
             ImplicitSubmission.Warn(meter, Screen.Address, isSubmitted: true);
-            effect = Hands.Submit(form, button: null);
+            effect = Input.Submit(form, button: null);
         }
         else if (effect is { Unsubmitted: not null, IsHandled: true } && !Events.Reaches(target, "onkeydown", "onkeypress", "onkeyup"))
         {

@@ -52,7 +52,7 @@ internal sealed class VisibleRuns(
     /// <summary>Returns the visit with whether it may delete a run.</summary>
     public async Task<Visit> OfferDeleteAsync(Visit visit, OrcaRunSummary run, RunPlan? plan) => visit with
     {
-        MayDelete = visit.MayOperate && remover.IsOn && !run.IsOfSeries
+        MayDelete = visit.MayOperate && remover.IsOn && !run.IsOfExperiment
             && await gate.OffersAsync(OrcaAction.Delete, visit.Context.User, run, plan, visit.Aborted),
     };
 
@@ -62,11 +62,11 @@ internal sealed class VisibleRuns(
             ? await OfferDeleteAsync(visit, OrcaRunSummary.Of(summary), RunFinder.ReadPlan(run.Head!))
             : visit;
 
-    // A damaged report, and a series without runs, have no team.
+    // A damaged report, and an experiment without runs, have no team.
     private bool Shows(Visit visit, HistoryEntry row) => !HidesAny || row switch
     {
         PastRun { Summary: { } summary } => gate.Shows(visit.Context.User, OrcaRunSummary.Of(summary)),
-        PastSeries { Runs.Count: > 0 } series => series.Runs.All(run => Shows(visit, run)),
+        PastExperiment { Runs.Count: > 0 } experiment => experiment.Runs.All(run => Shows(visit, run)),
         _ => gate.Shows(visit.Context.User, new(row.Folder, row.Name ?? "", OrcaRunState.Ended)),
     };
 }

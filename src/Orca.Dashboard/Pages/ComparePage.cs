@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
-using Orca.Analysis.Answers;
 using Orca.Analysis.Comparing;
+using Orca.Analysis.Experiments;
 using Orca.Dashboard.Access;
 using Orca.Results;
 using Orca.Results.Text;
@@ -20,7 +20,7 @@ internal static class ComparePage
             runs.Count == 2 ? "For a firmer judgment, run each several times in turn, and tick all those runs." : $"divided by {by}";
         return new PageFrame(visit, comparison.Sentence) { Name = "Comparison" }.Show(page =>
         {
-            AnswerPage.WriteContent(new ComparisonAnswer(comparison), page);
+            ExperimentPage.WriteContent(new ComparisonExperimentResult(comparison), page);
             page.Add($"<section><h2>The two builds <small>{hint}</small></h2><div class=\"cols\">");
             WriteSide(visit, "Baseline", baseline, page);
             WriteSide(visit, "New", candidate, page);

@@ -14,12 +14,13 @@ internal sealed class HistoryPart(
     private const int MostTests = 5;
 
     private readonly string _plan = visit.Query("plan");
-    private readonly PastSeries? _series = all.OfType<PastSeries>().FirstOrDefault(series => series.Folder == visit.Query("series"));
+    private readonly PastExperiment? _experiment =
+        all.OfType<PastExperiment>().FirstOrDefault(experiment => experiment.Folder == visit.Query("series"));
 
     public void Write(Markup page)
     {
         var words = visit.Query("q").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var found = (_series?.Runs ?? all).Where(row => words.All(word => Matches(row, word))).ToList();
+        var found = (_experiment?.Runs ?? all).Where(row => words.All(word => Matches(row, word))).ToList();
         page.Add($"""
             <section id="history"><div class="title"><h2>History</h2>
             <input type="search" id="filter" data-kept value="{visit.Query("q")}" placeholder="Filter by test, tag, or words"
@@ -28,17 +29,17 @@ internal sealed class HistoryPart(
         PageFrame.WriteProblem(finished.Problem, page);
         var matching = tests.Select(test => new TestNews(
             test.Variants.FindAll(news => news.Variant.Runs.Exists(run => words.All(word => Matches(run, word))))));
-        TestRows.Write(visit, [.. matching.Where(test => _series is null && test.Variants.Count > 0)], MostTests, page);
+        TestRows.Write(visit, [.. matching.Where(test => _experiment is null && test.Variants.Count > 0)], MostTests, page);
         page.Add($"<div id=\"past\">");
         if (_plan.Length > 0)
         {
             page.Add($"<p><span>These are the runs of one plan.</span><button type=\"button\" name=\"plan\">Show all plans</button></p>");
         }
 
-        if (_series is not null)
+        if (_experiment is not null)
         {
             page.Add($"""
-                <p id="series"><span><a href="{_series.GetLink(visit.Root)}">{_series.Sentence}</a></span>
+                <p id="series"><span><a href="{_experiment.GetLink(visit.Root)}">{_experiment.Sentence}</a></span>
                 <button type="button" name="series">Show the whole history</button></p>
                 """);
         }
@@ -51,7 +52,7 @@ internal sealed class HistoryPart(
     // The page keeps a tick while a filter hides its row, so it can't tell by itself that the run was deleted.
     private void WriteGone(Markup page)
     {
-        var runs = all.OfType<PastRun>().Concat(all.OfType<PastSeries>().SelectMany(series => series.Runs));
+        var runs = all.OfType<PastRun>().Concat(all.OfType<PastExperiment>().SelectMany(experiment => experiment.Runs));
         foreach (var gone in visit.Context.Request.Query["ticked"].Except(runs.Select(run => run.Reference)))
         {
             page.Add($"<data class=\"gone\" value=\"{gone}\" hidden></data>");
@@ -77,7 +78,7 @@ internal sealed class HistoryPart(
 
     private bool Matches(HistoryEntry run, string word) =>
         Matches(word, run.Head?.Tags, run.Name, run.Head?.RunId, run.Head?.StartedBy, GetWord(run), run.Sentence,
-            run.Head?.Setup?.Endpoint, (run as PastSeries)?.Kind);
+            run.Head?.Setup?.Endpoint, (run as PastExperiment)?.Kind);
 
     private string GetWord(HistoryEntry row) => row.IsRunning(now) ? "running" : row.Word;
 
@@ -136,7 +137,7 @@ internal sealed class HistoryPart(
             new("compare", row => row is PastRun run ? CreateTick(run) : null),
         ];
         var ofFolder = finished.Runs.Exists(run => run.Report is null) ? "Runs on this machine" : "Runs";
-        var title = _series is null ? ofFolder : $"The runs of this {_series.Kind}";
+        var title = _experiment is null ? ofFolder : $"The runs of this {_experiment.Kind}";
         return Table.Of(title, rows, columns, row => new() { Key = row.Folder }) with { KeepsOrder = true };
     }
 
@@ -154,24 +155,24 @@ internal sealed class HistoryPart(
     {
         var sentence = row switch
         {
-            PastSeries series when series.IsRunning(now) => $"The {series.Kind} is in progress in another process.",
+            PastExperiment experiment when experiment.IsRunning(now) => $"The {experiment.Kind} is in progress in another process.",
             PastRun when row.IsRunning(now) => $"The run is in progress in another process, for {Figures.Clock(row.Head!.RunTime)} so far.",
             _ => row.Sentence,
         };
         page.Add($"<span class=\"verdict {(row.IsRunning(now) ? "running" : row.Tone)}\">{GetWord(row)}</span>");
         page.Add($"{sentence}");
-        if (row is PastSeries { Runs.Count: > 0 } withRuns)
+        if (row is PastExperiment { Runs.Count: > 0 } withRuns)
         {
             var runs = Figures.Count(withRuns.Runs.Count, "run");
             page.Add($"<small><a href=\"{withRuns.GetLinkToRuns(visit.Root)}\">{withRuns.Kind} of {runs}</a></small>");
         }
-        else if (row is PastSeries stored)
+        else if (row is PastExperiment stored)
         {
             page.Add($"<small>{stored.Kind}</small>");
         }
-        else if (_series is not null)
+        else if (_experiment is not null)
         {
-            page.Add($"<small>{_series.GetPart((PastRun)row)} · {row.Head?.Target?.Authority}</small>");
+            page.Add($"<small>{_experiment.GetPart((PastRun)row)} · {row.Head?.Target?.Authority}</small>");
         }
     }
 }

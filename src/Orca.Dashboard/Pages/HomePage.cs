@@ -57,9 +57,9 @@ internal sealed class HomePage(
 
     private static string NameOwner(Results.RunReport report) => report.StartedBy is { } user ? $"by {user}" : "";
 
-    // A run of a series may have no report yet, but has the name of its plan.
+    // A run of an experiment may have no report yet, but has the name of its plan.
     private bool IsShownAbove(HistoryEntry row) =>
-        going.Any(view => row is PastSeries ? row.Head is null || view.Report.Name == row.Name : view.Report.RunId == row.Head?.RunId);
+        going.Any(view => row is PastExperiment ? row.Head is null || view.Report.Name == row.Name : view.Report.RunId == row.Head?.RunId);
 
     private void WriteRun(RunView view, Markup page)
     {

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Orca.Analysis.Answers;
+using Orca.Analysis.Experiments;
 using Orca.Dashboard.Access;
 using Orca.Hosting.Leaders;
 using Orca.Outputs.Files.Page;
@@ -11,7 +11,7 @@ namespace Orca.Dashboard.Pages;
 /// <summary>Writes what surrounds each page. Styles and scripts are inline, so a page still works after its server has ended.</summary>
 internal sealed class PageFrame(Visit visit, string title)
 {
-    private static readonly string Style = string.Join('\n', ReadAssets(".css").Prepend(PageAssets.Style + AnswerPage.Style));
+    private static readonly string Style = string.Join('\n', ReadAssets(".css").Prepend(PageAssets.Style + ExperimentPage.Style));
     private static readonly string Script = PageAssets.CreateScript(ReadAssets(".js"));
 
     /// <summary>Gets the content security policy, which allows only the dashboard's script, and no connection to others.</summary>

@@ -18,8 +18,8 @@ internal static class Stall
     {
         // After the last response, iterations can still end their think time.
         var silence = stall.To - (stall.Moments.FindLast(moment => moment.Finished > 0)?.To ?? stall.From);
-        var scenario = stall.Course.Scenario;
-        var where = stall.Course.Report.Scenarios.Length > 1 ? $" in '{scenario.Name}'" : "";
+        var scenario = stall.Timeline.Scenario;
+        var where = stall.Timeline.Report.Scenarios.Length > 1 ? $" in '{scenario.Name}'" : "";
         var longest = Figures.Time(scenario.Measured.Response?.Max);
         return new($"Nothing has finished{where} for {Figures.Clock(silence)}, with {Figures.Count(stall.Running, "iteration")} running.")
         {

@@ -5,7 +5,7 @@ namespace Orca.Diagnostics.Watching;
 
 /// <summary>The leader's side of one watcher in one run: writes its orders, and takes its batches.</summary>
 /// <remarks>
-/// A watcher that counts is held to the end. Any other is only tried, as long as a <see cref="Look"/> lasts. Meanwhile, the orders
+/// A watcher that counts is held to the end. Any other is only tried, as long as a <see cref="WatcherRetry"/> lasts. Meanwhile, the orders
 /// show the traces that it sees. A run that finds its own among them, or that names the process, takes the watcher over.
 /// </remarks>
 internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, TimeSpan timeout, WatcherFeed feed, TargetModel model)
@@ -14,7 +14,7 @@ internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, T
 
     private readonly AsyncSignal _signal = new(channel.Clock);
     private readonly Lease _lease = new(channel, channel.Names.Order(watcher.Id), watcher.IsWatching);
-    private readonly Look _look = new();
+    private readonly WatcherRetry _retry = new();
     private readonly Budget _budget = new();
     private readonly DateTimeOffset _start = channel.Clock.GetUtcNow();
     private volatile WatchOrder _order = new(WatchMessages.Format, "", feed.Label, timeout) { Phase = WatchPhase.Watching };
@@ -103,11 +103,11 @@ internal sealed class WatcherLink(WatchChannel channel, ListedWatcher watcher, T
         if (model.HasLoad)
         {
             var isSettled = model.HasServed && !(_lease.IsHeld && _phase == WatchPhase.Starting);
-            _look.Update((channel.Clock.GetUtcNow() - _start).TotalSeconds, model.Leads, _lease.IsHeld, isSettled);
+            _retry.Update((channel.Clock.GetUtcNow() - _start).TotalSeconds, model.Leads, _lease.IsHeld, isSettled);
         }
 
         var order = _order;
-        var isWanted = feed.Counts || _look.IsOn;
+        var isWanted = feed.Counts || _retry.IsOn;
         if (_lease.IsHeld)
         {
             await (isWanted || order.Phase == WatchPhase.Finishing ? WriteAsync(order, ct) : ReleaseAsync(ct)).ConfigureAwait(false);

@@ -16,15 +16,15 @@ internal static class CommandHelp
 
     private static readonly (string Title, CommandOption[] Options)[] Groups =
     [
-        ("Search", SeriesOptions.Search),
-        ("Rounds", SeriesOptions.LeakRounds),
+        ("Search", ExperimentOptions.Search),
+        ("Rounds", ExperimentOptions.LeakRounds),
         ("Load", [Target, .. RunOptions.Load, RunOptions.Scenario, Once]),
         ("Service", ServiceOptions.All),
         ("Plan", [Param, RunOptions.Environment, Set, ProgramArguments.WritePlan]),
         ("URL or .http file", RequestOptions.All),
         ("Output", [Out, Open, RunOptions.Live, Quiet, Verbose, Json, ProgramArguments.Help]),
         ("Diagnose", Diagnosis),
-        ("Compare", SeriesOptions.Comparison),
+        ("Compare", ExperimentOptions.Comparison),
         ("Authentication and network", HttpOptions.All),
         ("Swarm", [RunOptions.Drones, Redis, Quorum, Location, RunOptions.Swarm, Tenant, Server, AllowHttp]),
         ("Packages", [Push, NoPush, Feed, Cache]),

@@ -7,10 +7,10 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orca.Hosting.Configuration;
 using Orca.Hosting.Connectors;
+using Orca.Hosting.Experiments;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Live;
 using Orca.Hosting.Packing;
-using Orca.Hosting.Series;
 using Orca.Results;
 using Orca.Swarm.Redis;
 
@@ -34,7 +34,7 @@ internal static class CommandHost
     /// <param name="isSwarm">Whether the drones are on Redis instead of in this process.</param>
     /// <param name="configure">Sets further options.</param>
     /// <param name="add">Adds tests or sinks.</param>
-    /// <param name="series">The series that a program's code asks for.</param>
+    /// <param name="experiment">The experiment that a program's code asks for.</param>
     /// <param name="service">The service that a program's code names.</param>
     /// <param name="testFile">The file of the test, if it has one.</param>
     public static Outcome<IHost> BuildLeader(
@@ -42,19 +42,19 @@ internal static class CommandHost
         bool isSwarm,
         Action<OrcaOptions>? configure = null,
         Action<OrcaLeaderBuilder>? add = null,
-        IRunSeries? series = null,
+        IExperiment? experiment = null,
         ServiceSettings? service = null,
         string? testFile = null)
     {
         service = ServiceOptions.Read(parsed, service);
         if (parsed is not null)
         {
-            if ((SeriesOptions.Check(parsed, series, service is not null) ?? ServiceOptions.Check(parsed, service)) is { } unfit)
+            if ((ExperimentOptions.Check(parsed, experiment, service is not null) ?? ServiceOptions.Check(parsed, service)) is { } unfit)
             {
                 return unfit;
             }
 
-            series = SeriesOptions.Read(parsed, series, testFile);
+            experiment = ExperimentOptions.Read(parsed, experiment, testFile);
             TerminalWriter.Install();
         }
 
@@ -65,7 +65,7 @@ internal static class CommandHost
             parsed?.Apply(options);
             options.IsOfCommand = true;
             options.Service = service;
-            options.FindsLeaks = series is LeakSeries;
+            options.FindsLeaks = experiment is LeakExperiment;
         };
         configure = apply + configure;
         var leader = isSwarm ? builder.AddOrcaLeader(configure).UseRedis(redis => Apply(parsed!, redis)) : builder.AddOrcaSwarm(configure);
@@ -75,13 +75,13 @@ internal static class CommandHost
             builder.Logging.AddFilter("Orca.Runs", isVerbose ? LogLevel.Information : LogLevel.Error);
 
             // The view in the terminal would hide the address of the live page.
-            if (!parsed.Has(RunOptions.Quiet) && !parsed.Has(RunOptions.Live) && series is null)
+            if (!parsed.Has(RunOptions.Quiet) && !parsed.Has(RunOptions.Live) && experiment is null)
             {
                 LiveSink.AddTo(leader, builder.Configuration);
             }
         }
 
-        AddLauncher(builder.Services, series, service);
+        AddLauncher(builder.Services, experiment, service);
         add?.Invoke(leader);
         if (parsed is not null && AddPackages(parsed, leader, builder.Configuration) is { } missing)
         {
@@ -95,7 +95,8 @@ internal static class CommandHost
             return problems.ToImmutableArray();
         }
 
-        OptionUses.WarnOfUnused(parsed, new(builder.Services, host.Services.GetRequiredService<IOptions<OrcaOptions>>().Value), series);
+        OptionUses.WarnOfUnused(
+            parsed, new(builder.Services, host.Services.GetRequiredService<IOptions<OrcaOptions>>().Value), experiment);
         return Outcome<IHost>.From(host);
     }
 
@@ -119,7 +120,7 @@ internal static class CommandHost
             ReportPage.Browse(Path.Combine(folder, "report.html"));
         }
 
-        if (output.Json && (result.Report is { } report ? RunReportJson.Write(report) : result.Answer?.ToJson()) is { } json)
+        if (output.Json && (result.Report is { } report ? RunReportJson.Write(report) : result.Experiment?.ToJson()) is { } json)
         {
             output.Text(json);
         }
@@ -165,16 +166,16 @@ internal static class CommandHost
         OptionalPackage.Elasticsearch.AddTo(
             leader, RunOptions.Elastic.Name, ("Url", parsed.Get(RunOptions.Elastic)), ("Kibana", parsed.Get(RunOptions.Kibana)));
 
-    private static void AddLauncher(IServiceCollection all, IRunSeries? series, ServiceSettings? service)
+    private static void AddLauncher(IServiceCollection all, IExperiment? experiment, ServiceSettings? service)
     {
-        if (series is not null)
+        if (experiment is not null)
         {
-            all.AddSingleton(services => series is LeakSeries leaks ? leaks with { Services = services } : series);
+            all.AddSingleton(services => experiment is LeakExperiment leaks ? leaks with { Services = services } : experiment);
         }
 
-        if (series is not null || service is not null)
+        if (experiment is not null || service is not null)
         {
-            all.AddSingleton<SeriesLauncher>().AddSingleton<LeadSeries>(services => services.GetRequiredService<SeriesLauncher>().RunAsync);
+            all.AddSingleton<ExperimentLauncher>().AddSingleton<LeadExperiment>(services => services.GetRequiredService<ExperimentLauncher>().RunAsync);
         }
     }
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using Orca.Hosting.Experiments;
 using Orca.Hosting.Registration;
-using Orca.Hosting.Series;
 using static Orca.Hosting.Commands.RunOptions;
 
 namespace Orca.Hosting.Commands;
@@ -16,7 +16,7 @@ internal static class OptionUses
         Warn([.. options.Where(parsed.Has).Select(option => option.Name)], reason);
 
     /// <summary>Warns of the options that a leader doesn't use.</summary>
-    public static void WarnOfUnused(ParseResult? parsed, HostRoles host, IRunSeries? series)
+    public static void WarnOfUnused(ParseResult? parsed, HostRoles host, IExperiment? experiment)
     {
         // A program that only writes its plan is started again for the run.
         if (parsed is null || parsed.Has(ProgramArguments.WritePlan))
@@ -26,7 +26,7 @@ internal static class OptionUses
 
         var options = host.Options;
         var hasNoPackage = !host.Starts || (host.MakesPlan && !(host.IsProgram && host.HasRedis));
-        var hasRevision = series is ComparisonSeries comparison && !ComparisonSeries.IsAddress(comparison.Baseline);
+        var hasRevision = experiment is ComparisonExperiment comparison && !ComparisonExperiment.IsAddress(comparison.Baseline);
         WarnIf(!host.Starts, "the run that this leader takes over has its plan already", Plan);
         WarnIf(options.Once, "--once runs one iteration", [Rate, Users, Iterations, For]);
         if (options.Once && parsed.GetAll(Threshold).All(text => !text.Contains("errors", StringComparison.Ordinal)))
@@ -35,10 +35,10 @@ internal static class OptionUses
         }
 
         WarnIf(options.Once, "--once shows its steps instead of a report", [Out, Open, Quiet]);
-        WarnIf(series is CapacitySeries, "a search chooses its own load", [Rate, Users, Iterations, For]);
-        WarnIf(series is LeakSeries, "a leak test runs rounds of iterations", [Rate, For, Threshold, CountWork, DiagnoseOtlp]);
-        WarnIf(series is ComparisonSeries && !hasRevision, "the baseline isn't a git revision", ServiceOptions.Baseline);
-        WarnIf(!options.CountWork, "the comparison has no --count-work", SeriesOptions.Counts);
+        WarnIf(experiment is CapacityExperiment, "a search chooses its own load", [Rate, Users, Iterations, For]);
+        WarnIf(experiment is LeakExperiment, "a leak test runs rounds of iterations", [Rate, For, Threshold, CountWork, DiagnoseOtlp]);
+        WarnIf(experiment is ComparisonExperiment && !hasRevision, "the baseline isn't a git revision", ServiceOptions.Baseline);
+        WarnIf(!options.CountWork, "the comparison has no --count-work", ExperimentOptions.Counts);
         WarnIf(hasNoPackage && !options.WatchesTarget, NoPackage, RunOptions.Packages);
         WarnIf(!host.HasStore, NoStore, [Kibana]);
         WarnIf(host.IsLocalProgram && parsed.Get(Quorum) != $"{options.Drones}", "a local program uses all its --drones", [Quorum]);

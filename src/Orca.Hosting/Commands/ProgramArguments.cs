@@ -18,15 +18,15 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     // A parameter wins over any other option of its name. Never add to this list: existing programs may use the name.
     private static readonly string[] Reserved = ["target", "once", "drones", "set", "out", "open", "quiet", "redis", "quorum", "help", "write-plan"];
 
-    private readonly string _command = args is [SeriesOptions.Find or SeriesOptions.Leaks, ..] ? args[0] : "load-test";
-    private readonly List<string> _rest = [.. args is [SeriesOptions.Find or SeriesOptions.Leaks, .. var rest] ? rest : args];
+    private readonly string _command = args is [ExperimentOptions.Find or ExperimentOptions.Leaks, ..] ? args[0] : "load-test";
+    private readonly List<string> _rest = [.. args is [ExperimentOptions.Find or ExperimentOptions.Leaks, .. var rest] ? rest : args];
     private readonly OrderedDictionary<string, (string Default, string? Given)> _declared = [];
     private readonly List<Problem> _problems = [];
 
     /// <summary>Gets how a program's arguments are split. The tool must split those that it passes on alike.</summary>
     public static ParserConfiguration Syntax => new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
 
-    private CommandOption[] Options => [.. SeriesOptions.List(_command), WritePlan, Help];
+    private CommandOption[] Options => [.. ExperimentOptions.List(_command), WritePlan, Help];
 
     /// <summary>Removes an option from a list of arguments. Returns its last value, an empty text if it has none, or null if it isn't there.</summary>
     public static string? Take(List<string> arguments, string name, bool isSwitch = false)
@@ -66,7 +66,8 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
         }
 
         // A search keeps its own options, so that a parameter can't take away its maximum.
-        var isOfSearch = _command == SeriesOptions.Find && Array.Exists(SeriesOptions.Search, option => option.Name == $"--{name}");
+        var isOfSearch = _command == ExperimentOptions.Find
+            && Array.Exists(ExperimentOptions.Search, option => option.Name == $"--{name}");
         var own = isOfSearch ? null : Take(_rest, $"--{name}", defaultValue is bool);
         var (shown, given) = _declared[$"--{name}"] =
             (Redaction.HideCredentials(name, ValueText.Format(defaultValue)), own ?? _declared.GetValueOrDefault($"--{name}").Given);
@@ -133,20 +134,22 @@ internal sealed class ProgramArguments(string[] args, string folder = ".")
     public string FormatHelp(string program)
     {
         var start = $"dotnet run {(program == "." ? "" : $"{program} ")}--";
-        var search = $"{start} {SeriesOptions.Find} --until \"p99 < 200ms\" --max 2000";
+        var search = $"{start} {ExperimentOptions.Find} --until \"p99 < 200ms\" --max 2000";
         HelpSection[] sections =
         [
             new("Parameters", [.. _declared.Select(one => new HelpRow($"{one.Key} <value>", $"Default: {one.Value.Default}"))]),
             .. CommandHelp.Group(Options.Where(option => !_declared.ContainsKey(option.Name)).Select(option => option.Create())),
         ];
-        if (_command == SeriesOptions.Leaks)
+        if (_command == ExperimentOptions.Leaks)
         {
-            return CommandHelp.Format($"{start} {_command} [options]", SeriesOptions.LeaksDescription, [$"{start} {_command}"], sections);
+            return CommandHelp.Format(
+                $"{start} {_command} [options]", ExperimentOptions.LeaksDescription, [$"{start} {_command}"], sections);
         }
 
-        if (_command == SeriesOptions.Find)
+        if (_command == ExperimentOptions.Find)
         {
-            return CommandHelp.Format($"{start} {SeriesOptions.Find} [options]", SeriesOptions.FindDescription, [search], sections);
+            return CommandHelp.Format(
+                $"{start} {ExperimentOptions.Find} [options]", ExperimentOptions.FindDescription, [search], sections);
         }
 
         string[] examples = [$"{start} --once", $"{start} --target http://localhost:5490/ --open", search];

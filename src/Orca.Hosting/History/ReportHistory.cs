@@ -12,7 +12,7 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
     private const int TurnAttempts = 100;
 
     // The runs of a comparison are in the folders of its sides.
-    private const int SeriesDepth = 2;
+    private const int ExperimentDepth = 2;
 
     private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan TurnPause = TimeSpan.FromMilliseconds(100);
@@ -20,7 +20,7 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
 
     private readonly SemaphoreSlim _scanning = new(1);
     private Dictionary<string, PastRun> _byPath = [];
-    private Dictionary<string, PastSeries> _seriesByPath = [];
+    private Dictionary<string, PastExperiment> _experimentsByPath = [];
     private PastRun[] _listed = [];
     private HistoryEntry[] _rows = [];
     private long _scanned;
@@ -31,7 +31,7 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
     /// <summary>Makes the next call look at the folder again.</summary>
     public void Expire() => _isExpired = true;
 
-    /// <summary>Lists the reports, also those of series, the latest first.</summary>
+    /// <summary>Lists the reports, also those of experiments, the latest first.</summary>
     public async Task<IReadOnlyList<PastRun>> ListAsync(CancellationToken ct)
     {
         await _scanning.WaitAsync(ct);
@@ -52,7 +52,7 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
         }
     }
 
-    /// <summary>Lists the series and all other runs, the latest first.</summary>
+    /// <summary>Lists the experiments and all other runs, the latest first.</summary>
     public async Task<IReadOnlyList<HistoryEntry>> ListRowsAsync(CancellationToken ct)
     {
         await ListAsync(ct);
@@ -139,26 +139,26 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
         return null;
     }
 
-    /// <summary>Finds the reports below a folder, and adds the folders of series to a list.</summary>
-    private static IEnumerable<(FileInfo File, string? Series)> FindReports(
-        string parent, int depth, string? series, List<string> allSeries)
+    /// <summary>Finds the reports below a folder, and adds the folders of experiments to a list.</summary>
+    private static IEnumerable<(FileInfo File, string? Experiment)> FindReports(
+        string parent, int depth, string? experiment, List<string> experiments)
     {
         foreach (var folder in ListFolders(parent))
         {
             if (new FileInfo(ReportFolder.FindReport(folder)) is { Exists: true, LinkTarget: null } file)
             {
-                yield return (file, series);
+                yield return (file, experiment);
                 continue;
             }
 
-            var isSeries = series is null && PastSeries.IsIn(folder);
-            if (isSeries)
+            var isExperiment = experiment is null && PastExperiment.IsIn(folder);
+            if (isExperiment)
             {
-                allSeries.Add(folder);
+                experiments.Add(folder);
             }
 
-            var (below, owner) = isSeries ? (SeriesDepth, folder) : (depth - 1, series);
-            foreach (var found in below > 0 ? FindReports(folder, below, owner, allSeries) : [])
+            var (below, owner) = isExperiment ? (ExperimentDepth, folder) : (depth - 1, experiment);
+            foreach (var found in below > 0 ? FindReports(folder, below, owner, experiments) : [])
             {
                 yield return found;
             }
@@ -182,14 +182,14 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
     private async Task ScanAsync()
     {
         var root = Root;
-        List<string> allSeries = [];
-        List<(PastRun Run, string? Series)> found = [];
-        foreach (var (file, series) in FindReports(root, Depth, series: null, allSeries))
+        List<string> experiments = [];
+        List<(PastRun Run, string? Experiment)> found = [];
+        foreach (var (file, experiment) in FindReports(root, Depth, experiment: null, experiments))
         {
             var run = _byPath.TryGetValue(file.FullName, out var known) && known.IsSameAs(file)
                 ? known
                 : await PastRun.OpenAsync(GetName(file.DirectoryName!), file, CancellationToken.None);
-            found.Add((run, series));
+            found.Add((run, experiment));
         }
 
         _byPath = found.ToDictionary(entry => entry.Run.Path, entry => entry.Run);
@@ -199,9 +199,9 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
             .Select(run => run.Head?.Identity).ToHashSet();
         found = [.. found.Where(entry => !entry.Run.IsUnfinished || !finished.Contains(entry.Run.Head?.Identity))
             .OrderByDescending(entry => entry.Run.Time)];
-        var runs = found.ToLookup(entry => entry.Series, entry => entry.Run);
-        _seriesByPath = allSeries.ToDictionary(
-            path => path, path => new PastSeries(GetName(path), path, [.. runs[path]], _seriesByPath.GetValueOrDefault(path)));
+        var runs = found.ToLookup(entry => entry.Experiment, entry => entry.Run);
+        _experimentsByPath = experiments.ToDictionary(
+            path => path, path => new PastExperiment(GetName(path), path, [.. runs[path]], _experimentsByPath.GetValueOrDefault(path)));
         _listed = [.. found.Select(entry => entry.Run)];
         HashSet<string> taken = [];
         foreach (var run in _listed)
@@ -210,7 +210,7 @@ internal sealed class ReportHistory(IOptions<OrcaOptions> options, TimeProvider 
             taken.Add(run.Head?.RunId ?? "");
         }
 
-        _rows = [.. runs[null].Concat<HistoryEntry>(_seriesByPath.Values).OrderByDescending(row => row.Time)];
+        _rows = [.. runs[null].Concat<HistoryEntry>(_experimentsByPath.Values).OrderByDescending(row => row.Time)];
 
         string GetName(string folder) => Path.GetRelativePath(root, folder).Replace(Path.DirectorySeparatorChar, '/');
     }

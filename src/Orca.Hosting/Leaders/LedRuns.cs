@@ -59,7 +59,7 @@ internal sealed class LedRuns(
             if (known == run)
             {
                 _runs.Add(run);
-                AddLeader(run, HandsOver(options), () => LeadNewAsync(run, RunOrder.OfRunner(options, new PreparedSource(prepared))));
+                AddLeader(run, HandsOver(options), () => LeadNewAsync(run, RunSettings.OfRunner(options, new PreparedSource(prepared))));
             }
 
             return known;
@@ -93,7 +93,7 @@ internal sealed class LedRuns(
             }
 
             AddLeader(attempt, handsOver || HandsOver(options), () =>
-                LeadAdoptedAsync(run, attempt, RunOrder.OfRunner(options, tests: null)));
+                LeadAdoptedAsync(run, attempt, RunSettings.OfRunner(options, tests: null)));
         }
     }
 
@@ -189,9 +189,9 @@ internal sealed class LedRuns(
         }
     }
 
-    private async Task LeadNewAsync(OrcaRun run, RunOrder order)
+    private async Task LeadNewAsync(OrcaRun run, RunSettings settings)
     {
-        var leading = LeadAsync(run, order);
+        var leading = LeadAsync(run, settings);
         await Task.WhenAny(run.Announced.Task, leading);
         var isAnnounced = run.Announced.Task.IsCompleted;
         if (isAnnounced && dashboard is not null)
@@ -200,7 +200,7 @@ internal sealed class LedRuns(
         }
 
         var result = await leading;
-        if (isAnnounced && result.IsLedElsewhere && (dashboard is not null || HandsOver(order.Host)))
+        if (isAnnounced && result.IsLedElsewhere && (dashboard is not null || HandsOver(settings.Host)))
         {
             Forget(run);
             run.IsFollowed = true;
@@ -216,9 +216,9 @@ internal sealed class LedRuns(
         Complete(run, result);
     }
 
-    private async Task LeadAdoptedAsync(OrcaRun run, OrcaRun attempt, RunOrder order)
+    private async Task LeadAdoptedAsync(OrcaRun run, OrcaRun attempt, RunSettings settings)
     {
-        var leading = LeadAsync(attempt, order);
+        var leading = LeadAsync(attempt, settings);
         if (await Task.WhenAny(attempt.Announced.Task, leading) != leading)
         {
             lock (_lock)
@@ -248,7 +248,7 @@ internal sealed class LedRuns(
         await Task.Delay(pause, clock, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task<LoadTestResult> LeadAsync(OrcaRun run, RunOrder order)
+    private async Task<LoadTestResult> LeadAsync(OrcaRun run, RunSettings settings)
     {
         // A constructor can wait for a database. Neither other runs nor a stop wait for it.
         var creating = Task.Run(sinks.CreateAsync);
@@ -268,7 +268,7 @@ internal sealed class LedRuns(
             return new(ExitCode.BadInput, null, [new($"Creating a sink for the run failed with {e.GetType().Name}: {e.Message}")]);
         }
 
-        var result = await launcher.RunAsync(run, order, created);
+        var result = await launcher.RunAsync(run, settings, created);
         await sinks.ReleaseAsync(created);
         return result;
     }

@@ -236,7 +236,7 @@ internal sealed class OrcaRunner(
 
         Demand(await gate.RefuseAsync(user, OrcaAction.Delete, run, ct));
         var summary = run.Summary;
-        if (summary.IsOfSeries)
+        if (summary.IsOfExperiment)
         {
             return new Problem($"Run {run.Id} belongs to a comparison, a search, or a leak test.") { Advice = "Remove its folder." };
         }

@@ -12,8 +12,8 @@ using Orca.Isolation;
 using Orca.Outputs.Console;
 using Orca.Outputs.Files;
 using Orca.Plans;
-using Orca.Plans.Schedule;
 using Orca.Plans.FileFormat;
+using Orca.Plans.Schedule;
 using Orca.Results;
 using Orca.Results.Series;
 using Orca.Runs.Leading;
@@ -39,14 +39,14 @@ internal sealed class RunLauncher(
     private static readonly TimeSpan DronesTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Starts a run, and returns at once.</summary>
-    /// <param name="order">The run.</param>
+    /// <param name="settings">The run.</param>
     /// <param name="sinks">Get the progress and the report, in addition to console and files. Use each for one run only.</param>
-    public OrcaRun Start(RunOrder order, params IEnumerable<IRunSink> sinks)
+    public OrcaRun Start(RunSettings settings, params IEnumerable<IRunSink> sinks)
     {
-        var run = CreateRun(order.Host.RunId, clock);
+        var run = CreateRun(settings.Host.RunId, clock);
         _ = Task.Run(async () =>
         {
-            var result = await RunAsync(run, order, sinks).ConfigureAwait(false);
+            var result = await RunAsync(run, settings, sinks).ConfigureAwait(false);
             await factory.ReleaseAsync(sinks).ConfigureAwait(false);
             run.Complete(result);
         });
@@ -54,9 +54,9 @@ internal sealed class RunLauncher(
     }
 
     /// <summary>Leads a run whose handle already exists, such as that of a host. The caller completes it. Never throws.</summary>
-    public Task<LoadTestResult> RunAsync(OrcaRun run, RunOrder order, IEnumerable<IRunSink> sinks) => GuardAsync(run, async () =>
+    public Task<LoadTestResult> RunAsync(OrcaRun run, RunSettings settings, IEnumerable<IRunSink> sinks) => GuardAsync(run, async () =>
     {
-        var (options, tests) = order;
+        var (options, tests) = settings;
         using var ended = new CancellationTokenSource();
         using var replaced = CancellationTokenSource.CreateLinkedTokenSource(ended.Token);
         var working = Task.CompletedTask;
@@ -67,23 +67,23 @@ internal sealed class RunLauncher(
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }
-                && !(await diagnostics.CreateSinkAsync(options, order.Watch, shared, run.Stopping).ConfigureAwait(false))
+                && !(await diagnostics.CreateSinkAsync(options, settings.Watch, shared, run.Stopping).ConfigureAwait(false))
                     .TryGet(out diagnosis, out var missing))
             {
                 return new(ExitCode.BadInput, null, missing);
             }
 
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
-            var leading = CreateOptions(run, order, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
+            var leading = CreateOptions(run, settings, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
             files = leading.Sinks.OfType<FilesSink>().FirstOrDefault();
             PreparedRun? prepared = null;
-            LocalRun local = new(tests?.Tests, order.Isolation, order.Console, () => prepared is { NeedsProcess: true })
+            LocalRun local = new(tests?.Tests, settings.Isolation, settings.Console, () => prepared is { NeedsProcess: true })
             {
-                IsOfAuthor = options.IsOfCommand && order.RunsPackage,
+                IsOfAuthor = options.IsOfCommand && settings.RunsPackage,
                 WroteFiles = written.Add,
             };
             working = StartDrones(DroneGroup.GetLocations(options), replaced.Token);
-            if (order.Mode != LeaderMode.Start)
+            if (settings.Mode != LeaderMode.Start)
             {
                 HostingLog.Waiting(loggers.CreateLogger<LeaderService>(), leading.Leader, leading.RunId);
                 return await LeadAsync(run, leading, prepared: null).ConfigureAwait(false);
@@ -94,14 +94,14 @@ internal sealed class RunLauncher(
                 return new(ExitCode.BadInput, null, problems);
             }
 
-            if (Refuse(prepared.Plan, order) is { } refusal)
+            if (Refuse(prepared.Plan, settings) is { } refusal)
             {
                 return new(ExitCode.BadInput, null, [refusal]);
             }
 
             prepared = prepared with
             {
-                Spec = Finish(prepared.Spec, order, leading.Sinks),
+                Spec = Finish(prepared.Spec, settings, leading.Sinks),
                 LeaderSendsPackages = options.SendPackages && leading.Sender is not null,
             };
             if (connector != shared && !prepared.Plan.Locations.IsEmpty)
@@ -114,7 +114,7 @@ internal sealed class RunLauncher(
                 prepared = prepared with
                 {
                     Plan = prepared.Plan with { Quorum = Quorum.Exactly(locations.Length) },
-                    Warnings = order.Once ? prepared.Warnings : [.. prepared.Warnings, LocalLocations],
+                    Warnings = settings.Once ? prepared.Warnings : [.. prepared.Warnings, LocalLocations],
                 };
             }
 
@@ -131,7 +131,7 @@ internal sealed class RunLauncher(
             files?.Unlock();
             await ended.CancelAsync().ConfigureAwait(false);
             await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            KeepFiles(written, result, run, order);
+            KeepFiles(written, result, run, settings);
             await ((diagnosis as IAsyncDisposable)?.DisposeAsync() ?? default).ConfigureAwait(false);
         }
     });
@@ -177,11 +177,11 @@ internal sealed class RunLauncher(
         }
     }
 
-    private void KeepFiles(WrittenFiles written, LoadTestResult? result, OrcaRun run, RunOrder order)
+    private void KeepFiles(WrittenFiles written, LoadTestResult? result, OrcaRun run, RunSettings settings)
     {
         foreach (var folder in written.MoveTo(result?.Folder, result?.Report?.Drones.Length ?? 1))
         {
-            if (order.Host.IsOfCommand && !order.IsOfRunner)
+            if (settings.Host.IsOfCommand && !settings.IsOfRunner)
             {
                 Console.Error.WriteLine($"The files that the test wrote are in {folder}");
             }
@@ -192,18 +192,19 @@ internal sealed class RunLauncher(
         }
     }
 
-    private static Problem? Refuse(RunPlan plan, RunOrder order) =>
-        order.Host.Allowed.Refuse(plan) ?? (order.Once ? null : CountLimits.Check(plan, order.Host.CountWork, order.Watch.HasHook));
+    private static Problem? Refuse(RunPlan plan, RunSettings settings) =>
+        settings.Host.Allowed.Refuse(plan)
+            ?? (settings.Once ? null : CountLimits.Check(plan, settings.Host.CountWork, settings.Watch.HasHook));
 
-    private static RunSpec Finish(RunSpec spec, RunOrder order, IEnumerable<IRunSink> sinks)
+    private static RunSpec Finish(RunSpec spec, RunSettings settings, IEnumerable<IRunSink> sinks)
     {
         var plan = sinks.OfType<ISeriesSource>().Aggregate(spec.Plan, (before, source) => source.Prepare(before));
-        plan = order.IsOfRunner ? plan : RevisionTags.AddTo(plan, Environment.GetEnvironmentVariable);
+        plan = settings.IsOfRunner ? plan : RevisionTags.AddTo(plan, Environment.GetEnvironmentVariable);
         return spec with
         {
-            Plan = order.Once ? TakeOnce(plan) : plan,
-            LeaderTargets = order.Host.Allowed.Targets.Patterns,
-            Rows = spec.Rows ?? order.Host.Rows,
+            Plan = settings.Once ? TakeOnce(plan) : plan,
+            LeaderTargets = settings.Host.Allowed.Targets.Patterns,
+            Rows = spec.Rows ?? settings.Host.Rows,
         };
     }
 
@@ -249,33 +250,33 @@ internal sealed class RunLauncher(
     public static string CreateRunId(TimeProvider clock) =>
         clock.GetUtcNow().ToString("yyyyMMdd-HHmmss-", CultureInfo.InvariantCulture) + RandomNumberGenerator.GetString("abcdefghjkmnpqrstuvwxyz23456789", 4);
 
-    private LeaderOptions CreateOptions(OrcaRun run, RunOrder order, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()
+    private LeaderOptions CreateOptions(OrcaRun run, RunSettings settings, ISwarmConnector connector, IEnumerable<IRunSink> sinks) => new()
     {
         // Changes with every restart, even if the process ID is the same.
         Leader = $"{Environment.MachineName}-{Environment.ProcessId}-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(2))}",
         RunId = run.Id,
-        StandsBy = order.Mode == LeaderMode.StandBy,
-        Adopts = order is { IsOfRunner: true, Mode: LeaderMode.Resume },
-        Names = connector.GetNames(order.Host.Swarm),
+        StandsBy = settings.Mode == LeaderMode.StandBy,
+        Adopts = settings is { IsOfRunner: true, Mode: LeaderMode.Resume },
+        Names = connector.GetNames(settings.Host.Swarm),
         Store = connector.Store,
-        SharedStore = order.IsOfRunner && connector != shared ? shared.Store : null,
-        Sender = connector.Chunks is { } chunks ? new(chunks, new(ConfiguredRun.GetPackageOptions(order.Host).CacheFolder)) : null,
-        LocalDrones = CountLocalDrones(order.Host),
-        Sinks = [.. CreateOutputs(order), new TelemetrySink(telemetry, clock), run.Tracker, .. sinks],
+        SharedStore = settings.IsOfRunner && connector != shared ? shared.Store : null,
+        Sender = connector.Chunks is { } chunks ? new(chunks, new(ConfiguredRun.GetPackageOptions(settings.Host).CacheFolder)) : null,
+        LocalDrones = CountLocalDrones(settings.Host),
+        Sinks = [.. CreateOutputs(settings), new TelemetrySink(telemetry, clock), run.Tracker, .. sinks],
         Clock = clock,
         Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
         Logger = loggers.CreateLogger<Leader>(),
     };
 
-    private static IEnumerable<IRunSink> CreateOutputs(RunOrder order)
+    private static IEnumerable<IRunSink> CreateOutputs(RunSettings settings)
     {
-        if (order.Once)
+        if (settings.Once)
         {
-            return [OnceSink.ForStandardOutput(order.Host.Verbose)];
+            return [OnceSink.ForStandardOutput(settings.Host.Verbose)];
         }
 
-        IRunSink[] files = [new LastTimeSink(order.Out), new FilesSink(order.Out)];
-        return order.Console == ConsoleOutput.None ? files : [ConsoleSink.ForStandardOutput(order.Console == ConsoleOutput.Verdict), .. files];
+        IRunSink[] files = [new LastTimeSink(settings.Out), new FilesSink(settings.Out)];
+        return settings.Console == ConsoleOutput.None ? files : [ConsoleSink.ForStandardOutput(settings.Console == ConsoleOutput.Verdict), .. files];
     }
 }
 

@@ -9,7 +9,7 @@ internal sealed class SlowRates
 {
     private const int MostIntervals = 600;
 
-    private readonly Dictionary<string, Course> _scenarios = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Timeline> _scenarios = new(StringComparer.Ordinal);
 
     /// <summary>Gets the rates by scenario and step, with a null step for iterations. A rate is null while the first ones run.</summary>
     public ImmutableDictionary<(string Scenario, string? Step), double?> Rates { get; private set; } =
@@ -20,9 +20,9 @@ internal sealed class SlowRates
         var rates = Rates.Clear().ToBuilder();
         foreach (var parts in interval.Scenarios.Concat(interval.WarmUp).GroupBy(figures => figures.Name, StringComparer.Ordinal))
         {
-            var course = _scenarios.GetValueOrDefault(parts.Key) ?? (_scenarios[parts.Key] = new());
-            course.Add(interval.Seconds, [.. parts]);
-            foreach (var (step, rate) in course.ListRates())
+            var timeline = _scenarios.GetValueOrDefault(parts.Key) ?? (_scenarios[parts.Key] = new());
+            timeline.Add(interval.Seconds, [.. parts]);
+            foreach (var (step, rate) in timeline.ListRates())
             {
                 rates[(parts.Key, step)] = rate;
             }
@@ -31,7 +31,7 @@ internal sealed class SlowRates
         Rates = rates.ToImmutable();
     }
 
-    private sealed class Course
+    private sealed class Timeline
     {
         // The latest comes first.
         private readonly List<(double Seconds, long Finished, ILookup<string, long> Steps)> _intervals = [];

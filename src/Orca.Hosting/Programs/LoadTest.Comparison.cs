@@ -1,4 +1,4 @@
-using Orca.Hosting.Series;
+using Orca.Hosting.Experiments;
 using Orca.Results;
 
 namespace Orca;
@@ -13,15 +13,15 @@ public sealed partial class LoadTest
     /// <param name="baseline">The baseline's absolute URL or, with <see cref="Service"/>, a git revision.</param>
     /// <param name="rounds">How many runs of each side count, 1 to 100. A finding on times takes 4.</param>
     /// <param name="tolerance">The smallest difference that matters. Default: 10% and 1 ms.</param>
-    public LoadTest Against(string baseline, int rounds = ComparisonSeries.DefaultRounds, Tolerance? tolerance = null)
+    public LoadTest Against(string baseline, int rounds = ComparisonExperiment.DefaultRounds, Tolerance? tolerance = null)
     {
         ArgumentNullException.ThrowIfNull(baseline);
-        if (rounds is < 1 or > ComparisonSeries.MostRounds)
+        if (rounds is < 1 or > ComparisonExperiment.MostRounds)
         {
             _problems.Add(new("'Against' takes 1 to 100 rounds."));
         }
 
-        _series = new ComparisonSeries(baseline, rounds, tolerance ?? new()) { HasGivenRounds = true };
+        _experiment = new ComparisonExperiment(baseline, rounds, tolerance ?? new()) { HasGivenRounds = true };
         return this;
     }
 
@@ -30,7 +30,7 @@ public sealed partial class LoadTest
     public LoadTest Against(string baseline)
     {
         ArgumentNullException.ThrowIfNull(baseline);
-        _series = new ComparisonSeries(baseline, ComparisonSeries.DefaultRounds, new());
+        _experiment = new ComparisonExperiment(baseline, ComparisonExperiment.DefaultRounds, new());
         return this;
     }
 }

@@ -1,4 +1,4 @@
-using Orca.Hosting.Series;
+using Orca.Hosting.Experiments;
 using Orca.Plans;
 
 namespace Orca;
@@ -22,7 +22,7 @@ public sealed partial class LoadTest
             _problems.Add(new("'FindLeaks' takes 1 to 1,000,000,000,000 iterations, and 1 to 1,000,000 users."));
         }
 
-        _series = new LeakSeries(iterations, users);
+        _experiment = new LeakExperiment(iterations, users);
         return this;
     }
 }

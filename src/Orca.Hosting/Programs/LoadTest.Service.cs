@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Series;
+using Orca.Hosting.Experiments;
 
 namespace Orca;
 
@@ -50,12 +50,14 @@ public sealed partial class LoadTest
             return _http.Transport is null ? null : new("'HttpTransport' sends nothing to a service: use only one of them.");
         }
 
-        if (_series is ComparisonSeries { HasAddress: false } && parsed?.Has(SeriesOptions.Against) != true)
+        if (_experiment is ComparisonExperiment { HasAddress: false } && parsed?.Has(ExperimentOptions.Against) != true)
         {
             return new("'Against' takes an address such as http://localhost:5001/.") { Advice = "For a git revision, call 'Service'." };
         }
 
         // The host checks these too, but only after the setup.
-        return parsed is null ? null : SeriesOptions.Check(parsed, _series, startsService: false) ?? ServiceOptions.Check(parsed, null);
+        return parsed is null
+            ? null
+            : ExperimentOptions.Check(parsed, _experiment, startsService: false) ?? ServiceOptions.Check(parsed, null);
     }
 }

@@ -15,9 +15,9 @@ using Orca.Execution.Warmup;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Configuration;
+using Orca.Hosting.Experiments;
 using Orca.Hosting.Leaders;
 using Orca.Hosting.Programs;
-using Orca.Hosting.Series;
 using Orca.Isolation;
 using Orca.Outputs.Console;
 using Orca.Plans;
@@ -41,7 +41,7 @@ public sealed partial class LoadTest
     private Action<OrcaLeaderBuilder>? _results;
     private Action<IServiceCollection>? _register;
     private Action? _restoreOutput;
-    private IRunSeries? _series;
+    private IExperiment? _experiment;
     private Dictionary<string, string> _userSecrets = [];
 
     private LoadTest(string name, ProgramArguments? arguments) => (_name, _arguments, _plan) = (name, arguments, new(name));
@@ -310,7 +310,7 @@ public sealed partial class LoadTest
     /// <param name="trial">How long each rate is measured. The result is confirmed for 12 times as long. Default: 5 s.</param>
     public LoadTest Find(string? until = null, string? scenario = null, decimal? from = null, decimal? max = null, TimeSpan? trial = null)
     {
-        _series = new CapacitySeries(until, scenario, from, max, trial);
+        _experiment = new CapacityExperiment(until, scenario, from, max, trial);
         return this;
     }
 
@@ -460,7 +460,8 @@ public sealed partial class LoadTest
     private Outcome<IHost> BuildHost(ParseResult? parsed, ProgramRun run, Action<OrcaLeaderBuilder>? results)
     {
         var add = (leader => leader.Services.AddSingleton<ITestSource>(run)) + results;
-        return CommandHost.BuildLeader(parsed, parsed?.Has(RunOptions.Redis) == true, Configure, add, _series, _service, EntryPointFile);
+        return CommandHost.BuildLeader(
+            parsed, parsed?.Has(RunOptions.Redis) == true, Configure, add, _experiment, _service, EntryPointFile);
 
         void Configure(OrcaOptions options)
         {

@@ -3,7 +3,9 @@ using Orca.Results;
 namespace Orca.Hosting.Watchers;
 
 /// <summary>How one run watches its target.</summary>
-/// <param name="WatchedBefore">Whether an earlier run of the series has watched it. A missing source is then a gap, not bad input.</param>
+/// <param name="WatchedBefore">
+/// Whether an earlier run of the experiment has watched it. A missing source is then a gap, not bad input.
+/// </param>
 /// <param name="Sampling">When a diagnosis samples stacks.</param>
 /// <param name="HasHook">Whether the service has Orca's startup hook.</param>
 internal sealed record TargetWatch(bool WatchedBefore, Sampling Sampling, bool HasHook)

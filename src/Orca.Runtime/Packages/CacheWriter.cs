@@ -55,7 +55,7 @@ internal sealed class CacheWriter(PackageCache cache, ClientPolicyContext signat
             return Nupkg.Corrupt(identity, e);
         }
 
-        await Patiently.RunAsync(() => Publish(staged, package, ct), TimeProvider.System, ct);
+        await FileRetry.RunAsync(() => Publish(staged, package, ct), TimeProvider.System, ct);
         return cache.IsIntact(package, ct)
             ? null
             : new Problem($"The package file of {package.Id} {package.Version} doesn't contain the files that the lock pins.")

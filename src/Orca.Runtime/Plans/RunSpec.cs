@@ -13,7 +13,9 @@ internal sealed record RunSpec(RunPlan Plan)
     /// <summary>Gets the hash of the contents of those requests, for the report; or null.</summary>
     public string? RequestsHash { get; init; }
 
-    /// <summary>Gets the leader's <c>AllowedTargets</c>. Only the drones see where a test's code sends its requests. Empty allows all.</summary>
+    /// <summary>
+    /// Gets the leader's <c>AllowedTargets</c>. Only the drones see where a test's code sends its requests. Empty allows all.
+    /// </summary>
     public ImmutableArray<string> LeaderTargets { get; init; } = [];
 
     /// <summary>Gets the only hosts that the run may reach, if a host's rules have authorized it; or null.</summary>
@@ -22,7 +24,7 @@ internal sealed record RunSpec(RunPlan Plan)
     /// <summary>Gets what the setup of a program has shared.</summary>
     public ImmutableArray<SharedValue> Shared { get; init; } = [];
 
-    /// <summary>Gets where the feeds begin if the run is one of a series, or null.</summary>
+    /// <summary>Gets where the feeds begin if the run is one of an experiment, or null.</summary>
     public FeedPositions? Rows { get; init; }
 
     /// <summary>Gets the name of the current culture in a test's own process. Default: each drone's own.</summary>

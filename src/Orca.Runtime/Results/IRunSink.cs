@@ -79,7 +79,7 @@ public sealed record RunStarted
     /// <inheritdoc cref="RunSpec.Rows"/>
     internal FeedPositions? Rows { get; init; }
 
-    /// <summary>Gets the tags to store: those of the plan without credentials, and one that marks a run of a series.</summary>
+    /// <summary>Gets the tags to store: those of the plan without credentials, and one that marks a run of an experiment.</summary>
     internal ImmutableSortedDictionary<string, string> StoredTags
     {
         get

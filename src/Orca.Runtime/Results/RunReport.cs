@@ -108,7 +108,9 @@ public sealed record RunReport
     /// <summary>Gets the figures of all scenarios together, excluding the warm-up.</summary>
     public WorkStatistics Totals { get; init; } = new();
 
-    /// <summary>Gets the requests per second while any scenario ran; <see langword="null"/> if the endpoints' rates add up to it.</summary>
+    /// <summary>
+    /// Gets the requests per second while any scenario ran; <see langword="null"/> if the endpoints' rates add up to it.
+    /// </summary>
     public double? RequestRate { get; init; }
 
     /// <summary>Gets how many requests were traced, including the warm-up; <see langword="null"/> without <c>traces</c>.</summary>

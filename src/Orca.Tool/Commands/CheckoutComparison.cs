@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
+using Orca.Hosting.Experiments;
 using Orca.Hosting.Leaders;
-using Orca.Hosting.Series;
 using Orca.Hosting.Services;
 using Orca.Hosting.Sources;
 
@@ -14,10 +14,10 @@ namespace Orca.Tool.Commands;
 /// <summary><c>orca run --against FOLDER</c>: reads a command line whose sides are the tests of two checkouts.</summary>
 internal sealed partial class CheckoutComparison(MirroredFile baseline, MirroredFile candidate, string? testFile, List<string> arguments)
 {
-    private static readonly CommandOption[] Yielding = [ServiceOptions.Service, ServiceOptions.Seed, .. SeriesOptions.Counts];
+    private static readonly CommandOption[] Yielding = [ServiceOptions.Service, ServiceOptions.Seed, .. ExperimentOptions.Counts];
     private static readonly CommandOption[] Own =
     [
-        SeriesOptions.Rounds, SeriesOptions.Within, .. SeriesOptions.Counts, ServiceOptions.BaselineSettings,
+        ExperimentOptions.Rounds, ExperimentOptions.Within, .. ExperimentOptions.Counts, ServiceOptions.BaselineSettings,
         RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json, RunOptions.Push, .. RunOptions.Packages,
     ];
 
@@ -26,7 +26,7 @@ internal sealed partial class CheckoutComparison(MirroredFile baseline, Mirrored
     {
         var arguments = args.Skip(ProgramCommand.NamesSource(args) ? 2 : 1).ToList();
         if (args is not ["run", ..] || args.Intersect(ProgramArguments.Help.Names.Split(' ').Append(RunOptions.Once.Name)).Any()
-            || ProgramArguments.Take(arguments, SeriesOptions.Against.Name) is not { } other || !Directory.Exists(other)
+            || ProgramArguments.Take(arguments, ExperimentOptions.Against.Name) is not { } other || !Directory.Exists(other)
             || !RunSource.Read(ProgramCommand.NamesSource(args) ? args[1] : ".").TryGet(out var source, out _) || source.Kind is RunSourceKind.Url or RunSourceKind.HttpFile or RunSourceKind.Package)
         {
             return null;
@@ -71,12 +71,12 @@ internal sealed partial class CheckoutComparison(MirroredFile baseline, Mirrored
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var hangUp = new HangUp(stopping.Cancel);
-        var progress = new SeriesOutput(CommandHost.ReadOutputOptions(parsed), TimeProvider.System);
+        var progress = new ExperimentOutput(CommandHost.ReadOutputOptions(parsed), TimeProvider.System);
         progress.WriteLine($"Comparing {candidate.File} with the baseline {baseline.File}");
         using var old = new CheckoutSide(baseline, ofService.Get(ServiceOptions.Service), rest, stopping.Token);
         using var own = new CheckoutSide(candidate, ofService.Get(ServiceOptions.Service), rest, stopping.Token);
         var difference = await TreeReader.CompareFoldersAsync(candidate.File, baseline.File, service, null, ct).ConfigureAwait(false);
-        var result = await SeriesOptions.ReadComparison(parsed, baseline.Folder, testFile)
+        var result = await ExperimentOptions.ReadComparison(parsed, baseline.Folder, testFile)
             .RunAsync(Path.GetFileNameWithoutExtension(candidate.File), expected: default, new(old, own, difference), progress)
             .ConfigureAwait(false);
         result.WriteProblems();

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using Orca.Analysis.Comparing;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Series;
+using Orca.Hosting.Experiments;
 using Orca.Hosting.Services;
 using Orca.Plans;
 using Orca.Runs.Workers.Child;

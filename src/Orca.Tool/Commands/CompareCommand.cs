@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Orca.Analysis.Comparing;
 using Orca.Hosting.Commands;
-using Orca.Hosting.Series;
+using Orca.Hosting.Experiments;
 using Orca.Results;
 using Orca.Results.Counts;
 using Orca.Results.Statistics;
@@ -25,17 +25,17 @@ internal sealed class CompareCommand : ToolCommand
     {
         Arguments.Add(_baseline);
         Arguments.Add(_candidate);
-        this.AddOptions(SeriesOptions.Within, SeriesOptions.AllowUnknownQueries);
+        this.AddOptions(ExperimentOptions.Within, ExperimentOptions.AllowUnknownQueries);
         this.AddOptions(RunOptions.Out, RunOptions.Quiet, RunOptions.Open, RunOptions.Json);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
         var (output, options) = (new CommandOutput(parsed.Has(RunOptions.Json)), CommandHost.ReadOutputOptions(parsed));
-        var series = new SeriesOutput(options, TimeProvider.System);
+        var shown = new ExperimentOutput(options, TimeProvider.System);
         if (!(await ReportList.ReadAsync(parsed.GetValue(_baseline)!, options.Out, ct).ConfigureAwait(false)).TryGet(out var baseline, out var problems)
             || !(await ReportList.ReadAsync(parsed.GetValue(_candidate)!, options.Out, ct).ConfigureAwait(false)).TryGet(out var candidate, out problems)
-            || !series.CreateFolder(candidate[0].Name, "compare").TryGet(out var folder, out problems))
+            || !shown.CreateFolder(candidate[0].Name, "compare").TryGet(out var folder, out problems))
         {
             return output.Problems(problems);
         }
@@ -43,13 +43,14 @@ internal sealed class CompareCommand : ToolCommand
         var earlier = Permutation.Suffices(baseline.Count, candidate.Count) ? [] : await ReportList.ReadEarlierAsync(baseline, candidate, ct).ConfigureAwait(false);
         if (CountTerms.FindQueryGap([.. baseline, .. candidate]) is null)
         {
-            OptionUses.Warn(parsed, "these runs have no unknown queries", SeriesOptions.AllowUnknownQueries);
+            OptionUses.Warn(parsed, "these runs have no unknown queries", ExperimentOptions.AllowUnknownQueries);
         }
 
-        var sides = new RunComparison([.. baseline], [.. candidate], SeriesOptions.ReadTolerance(parsed));
-        var terms = new CountTerms { AllowsUnknownQueries = parsed.Has(SeriesOptions.AllowUnknownQueries) };
+        var sides = new RunComparison([.. baseline], [.. candidate], ExperimentOptions.ReadTolerance(parsed));
+        var terms = new CountTerms { AllowsUnknownQueries = parsed.Has(ExperimentOptions.AllowUnknownQueries) };
         var comparison = ComparisonJudge.Judge(sides, earlier, inTurn: false, terms);
-        var result = await series.FinishAsync(new ComparisonAnswer(comparison), folder, comparison.ExitCode).ConfigureAwait(false);
+        var result =
+            await shown.FinishAsync(new ComparisonExperimentResult(comparison), folder, comparison.ExitCode).ConfigureAwait(false);
         result.WriteProblems();
         return CommandHost.Show(result, parsed, output).ExitCode;
     }

@@ -88,7 +88,7 @@ internal static class OrcaCommand
     // A program is recognized as the first argument, but options can come before it: orca run --drones 3 load.cs.
     private static string[] MoveSourceFirst(string[] args)
     {
-        if (args is not ["run" or SeriesOptions.Find or SeriesOptions.Leaks, ['-', ..], ..] || ExampleHelp.AsksForAll(args))
+        if (args is not ["run" or ExperimentOptions.Find or ExperimentOptions.Leaks, ['-', ..], ..] || ExampleHelp.AsksForAll(args))
         {
             return args;
         }

@@ -18,7 +18,7 @@ internal static class ProgramCommand
 {
     /// <summary>Finds the program that a command line runs: the first argument after <c>run</c>, or the project in the current folder. Returns null if it runs something else.</summary>
     public static RunSource? Find(IReadOnlyList<string> args) =>
-        args is ["run" or SeriesOptions.Find or SeriesOptions.Leaks, ..] && args is not [_, "--help" or "-h" or "-?", ..]
+        args is ["run" or ExperimentOptions.Find or ExperimentOptions.Leaks, ..] && args is not [_, "--help" or "-h" or "-?", ..]
         && RunSource.Read(NamesSource(args) ? args[1] : ".").TryGet(out var source, out _) && source.Kind == RunSourceKind.Program
             ? source
             : null;

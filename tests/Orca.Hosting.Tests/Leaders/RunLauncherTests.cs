@@ -46,7 +46,7 @@ public sealed class RunLauncherTests
                 await user.ThinkAsync(TimeSpan.FromMilliseconds(10));
             };
             var tests = new Dictionary<string, TestRegistration> { ["same"] = new(typeof(LambdaTest), null, ServiceDescriptor.Singleton(iteration)) };
-            return host.Services.GetRequiredService<RunLauncher>().Start(new RunOrder(
+            return host.Services.GetRequiredService<RunLauncher>().Start(new RunSettings(
                 new() { Drones = number + 1, Out = folder.Path, Console = ConsoleOutput.None }, new ProgramRun(Workshop.Good(new RunPlanBuilder("same").Scenario("same", load).Build()), tests)));
         }
     }

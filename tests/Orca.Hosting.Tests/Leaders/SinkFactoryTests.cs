@@ -22,7 +22,7 @@ public sealed class SinkFactoryTests
         ((Sink)ended[0]).Throws = disposingThrows;
 
         // A run without a plan ends at once.
-        var order = new RunOrder(new() { Plan = "missing.json" });
+        var order = new RunSettings(new() { Plan = "missing.json" });
         var result = await host.Services.GetRequiredService<RunLauncher>().Start(order, ended).Completion;
 
         Assert.Equal(ExitCode.BadInput, result.ExitCode);

@@ -250,6 +250,6 @@ public sealed class EveryOptionTests
             : option.Name + (option.ValueType == typeof(bool) ? "" : " probe");
 
     private static Command FindCommand(string line) => line == "program"
-        ? new Command(line).AddOptions(SeriesOptions.List(line))
+        ? new Command(line).AddOptions(ExperimentOptions.List(line))
         : OrcaCommand.Parse(line.Split(' ')).CommandResult.Command;
 }

@@ -112,7 +112,7 @@ public sealed class FeedRowsTests
 
     private static async Task<List<int[]>> RunTwoRoundsAsync(Func<DataFeed<int>> create, int drones, LoadStage load)
     {
-        var (series, runs) = (new SeriesRows(), new List<int[]>());
+        var (series, runs) = (new ExperimentRows(), new List<int[]>());
         for (var run = 0; run < 4; run++)
         {
             if (run % 2 == 0)

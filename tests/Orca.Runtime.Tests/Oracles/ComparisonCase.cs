@@ -82,7 +82,7 @@ internal sealed record ComparisonCase(string Name, Case Baseline, TargetKind New
         var isRight = comparison.Finding == Expected || (Expected, comparison.Finding) == (Finding.Same, Finding.CannotTell);
         var repeated = FindRepeatedRow(baseline.Target) ?? FindRepeatedRow(candidate.Target);
         var fault = isRight ? repeated : $"It is {comparison.Finding}, not {Expected}.";
-        fault ??= SummaryLaws.FindFault(new ComparisonAnswer(comparison));
+        fault ??= SummaryLaws.FindFault(new ComparisonExperimentResult(comparison));
         return fault is null ? null : $"{Name}: {fault} {comparison.Sentence}";
     }
 

@@ -292,7 +292,8 @@ public sealed class QueueExampleTests
         var run = new QueueRun(new());
         Assert.True(TrialRules.Create(run.Plan, name: null, until: null).TryGet(out var rules, out _));
 
-        Assert.Matches(@"delivery\.shipped\.p99 200 ms", CapacityAnswer.Describe(rules.Judge(new(default, 50), run.Run()), rules));
+        Assert.Matches(
+            @"delivery\.shipped\.p99 200 ms", CapacityExperimentResult.Describe(rules.Judge(new(default, 50), run.Run()), rules));
     }
 
     [Fact]

@@ -45,7 +45,7 @@ internal sealed record SearchCase(string Name, Case Case, CapacityLimit Expected
 
         var found = trials.Conclude();
         var fault = FindFault(found) ?? ComparisonCase.FindRepeatedRow(run.Target);
-        fault ??= SummaryLaws.FindFault(new CapacityAnswer(found, rules));
+        fault ??= SummaryLaws.FindFault(new CapacityExperimentResult(found, rules));
         return fault is null ? null : $"{Name}: {fault} {found.Sentence}";
     }
 

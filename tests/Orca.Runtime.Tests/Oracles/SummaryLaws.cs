@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Orca.Analysis.Answers;
+using Orca.Analysis.Experiments;
 using Orca.Outputs.Views;
 using Orca.Results;
 
@@ -11,7 +11,7 @@ internal static class SummaryLaws
     public static string? FindFault(RunReport report) => FindFault(
         ResultSummary.Of(report), [$"{report.Sentence}", .. report.FurtherReasons.Select(reason => reason.Text), .. report.Notes]);
 
-    public static string? FindFault(Answer answer) =>
+    public static string? FindFault(ExperimentResult answer) =>
         FindFault(answer.Summary with { Notes = [.. answer.Summary.Notes, .. answer.Evidence] }, [answer.Sentence, .. answer.Notes]);
 
     public static string? FindFault(ResultSummary summary, string[] stored)

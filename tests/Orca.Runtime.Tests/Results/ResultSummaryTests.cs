@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Orca.Analysis.Answers;
+using Orca.Analysis.Experiments;
 using Orca.Outputs.Console;
 using Orca.Outputs.Files;
 using Orca.Outputs.Files.Page;

@@ -120,7 +120,8 @@ public sealed class RunDecisionsTests
     public void Starting_InOneProcess_StartsSoonerAfterAQuickPreparation(int preparationMs, int aheadMs)
     {
         var run = Starting() with { Members = Members(Armed("a"), Armed("b")), LocalDrones = 2 };
-        run = run with { Document = run.Document with { SwarmSetUp = SwarmSetUp.None, Announced = run.Time.AddMilliseconds(-preparationMs) } };
+        var announced = run.Time.AddMilliseconds(-preparationMs);
+        run = run with { Document = run.Document with { SwarmSetUp = SwarmSetUp.None, Announced = announced } };
 
         Assert.Equal(run.Time.AddMilliseconds(aheadMs), Decide(run)!.Next.StartTime);
 

@@ -11,7 +11,7 @@ public sealed partial class ArchitectureTests
         ["Orca.Hosting"] =
         [
             Root, "Configuration", "Connectors", "Telemetry", "Packing", "Services", "Drones", "Watchers", "History",
-            "Leaders", "Series", "Registration", "Live", "Commands", "Programs", "HttpFiles", "Sources",
+            "Leaders", "Experiments", "Registration", "Live", "Commands", "Programs", "HttpFiles", "Sources",
         ],
         ["Orca.Tool"] =
         [

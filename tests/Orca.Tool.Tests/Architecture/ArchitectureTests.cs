@@ -24,7 +24,9 @@ public sealed partial class ArchitectureTests
         ["Runs"] = ["Plans", "Packages", "Isolation", "Measurement", "Execution", "Swarm", "Results", "Outputs"],
     };
 
-    /// <summary>What the folder of each process may use. Leaders and drones share only the contract, and only workers run a test.</summary>
+    /// <summary>
+    /// What the folder of each process may use. Leaders and drones share only the contract, and only workers run a test.
+    /// </summary>
     private static readonly Dictionary<string, string[]> Processes = new()
     {
         ["Leading"] = ["Plans", "Packages", "Swarm", "Measurement", "Results", "Outputs"],
@@ -70,10 +72,10 @@ public sealed partial class ArchitectureTests
         ["Analysis"] =
         [
             (["Trends"], []),
-            (["Answers"], []),
-            (["Comparing"], ["Answers"]),
-            (["Capacity"], ["Answers", "Comparing"]),
-            (["Leaks"], ["Answers", "Comparing"]),
+            (["Experiments"], []),
+            (["Comparing"], ["Experiments"]),
+            (["Capacity"], ["Experiments", "Comparing"]),
+            (["Leaks"], ["Experiments", "Comparing"]),
         ],
     };
 

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Orca.Analysis.Answers;
+using Orca.Analysis.Experiments;
 using Orca.Results;
 using Orca.TestKit;
 using Orca.Tests.Tool;
@@ -72,9 +72,9 @@ public sealed class StoredResultsTests : IDisposable
     {
         var stored = Read("capacity.json");
 
-        var report = stored.Deserialize(AnswerJson.Readable.CapacityReport)!;
+        var report = stored.Deserialize(ExperimentJson.Readable.CapacityReport)!;
 
-        Faults.None(StoredRecord.FindLosses(stored, JsonSerializer.SerializeToNode(report, AnswerJson.Readable.CapacityReport)));
+        Faults.None(StoredRecord.FindLosses(stored, JsonSerializer.SerializeToNode(report, ExperimentJson.Readable.CapacityReport)));
     }
 
     private static JsonNode Read(string file) => JsonNode.Parse(StoredRecord.Read(file, "2.1"))!;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Orca.Analysis.Answers;
+using Orca.Analysis.Experiments;
 using Orca.Analysis.Leaks;
 using Orca.Results;
 using Orca.TestKit;
@@ -82,16 +82,16 @@ public sealed class StoredWorkTests
     {
         var stored = Read("leaks/leaks.json");
 
-        var report = stored.Deserialize(AnswerJson.Readable.LeakReport)!;
+        var report = stored.Deserialize(ExperimentJson.Readable.LeakReport)!;
 
-        Faults.None(StoredRecord.FindLosses(stored, JsonSerializer.SerializeToNode(report, AnswerJson.Readable.LeakReport)));
+        Faults.None(StoredRecord.FindLosses(stored, JsonSerializer.SerializeToNode(report, ExperimentJson.Readable.LeakReport)));
         Assert.Equal(new("Receipt", "the static field Receipts", 400, 4_019_200) { Requests = 400 }, Assert.Single(report.Kept));
     }
 
     [Fact]
     public void Leak_RoundsJudgedAgain_HasTheStoredSize()
     {
-        var report = Read("leaks/leaks.json").Deserialize(AnswerJson.Readable.LeakReport)!;
+        var report = Read("leaks/leaks.json").Deserialize(ExperimentJson.Readable.LeakReport)!;
         var search = new LeakSearch(isTimed: false);
 
         foreach (var round in report.Rounds)

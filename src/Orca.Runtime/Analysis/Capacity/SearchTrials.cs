@@ -8,7 +8,7 @@ namespace Orca.Analysis.Capacity;
 /// <summary>Plans the runs of a search, each with rows that the target hasn't seen, and judges their reports.</summary>
 internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch search)
 {
-    private readonly SeriesRows _rows = new();
+    private readonly ExperimentRows _rows = new();
     private string?[] _warnings = [];
 
     public TrialRules Rules { get; private set; } = rules;

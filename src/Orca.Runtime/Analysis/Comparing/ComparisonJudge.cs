@@ -68,7 +68,8 @@ internal sealed class ComparisonJudge
             return Refuse(sides, "They have no scenario in common.");
         }
 
-        var broken = Obvious.ListBrokenThresholds(judge._runs).FindAll(threshold => withTimes || FindingOf(threshold) != Finding.Slower);
+        var broken =
+            LargeChanges.ListBrokenThresholds(judge._runs).FindAll(threshold => withTimes || FindingOf(threshold) != Finding.Slower);
         var judged = sides with { Rows = rows, Finding = rows.Select(row => row.Finding).Concat(broken.Select(FindingOf)).Max() };
         var decisive = rows.Any(row => row.Finding == judged.Finding) ? null : broken.MaxBy(FindingOf);
         return judged with
@@ -89,7 +90,7 @@ internal sealed class ComparisonJudge
 
     private static Finding FindingOf(ThresholdResult broken) => broken switch
     {
-        _ when Obvious.LimitsWork(broken) => Finding.MoreWork,
+        _ when LargeChanges.LimitsWork(broken) => Finding.MoreWork,
         { Unit: "ms" } => Finding.Slower,
         _ => broken.Unit == "/s" && broken.Value < broken.Limit ? Finding.Slower : Finding.MoreFailures,
     };
@@ -170,11 +171,11 @@ internal sealed class ComparisonJudge
     };
 
     private static bool IsObviouslySlower(Figure figure) =>
-        figure is TimeFigure time && time.Percentile == Percentile.Median && Obvious.IsSlower(time.Times);
+        figure is TimeFigure time && time.Percentile == Percentile.Median && LargeChanges.IsSlower(time.Times);
 
     // Quick failures explain an obvious rise of the median only if the baseline's median was the time of a failure.
     private bool IsExplainedByRepair(Figure slower) => _figures.OfType<FailureFigure>()
-        .Where(failures => failures.Subject == slower.Subject && failures.Kind.IsTotal && Obvious.WasRepaired(failures.Known))
+        .Where(failures => failures.Subject == slower.Subject && failures.Kind.IsTotal && LargeChanges.WasRepaired(failures.Known))
         .Any(failures => !IsObviouslySlower(slower) || FailureShare.Mean(failures.Known.Baseline).IsMost);
 
     private ComparedFigure JudgeTime(TimeFigure figure, Estimate? estimate)
@@ -238,7 +239,7 @@ internal sealed class ComparisonJudge
     {
         var (measured, shares) = (figure.Measure(), figure.Known);
         var rose = shares.Runs > 0 && measured.Candidate - measured.Baseline >= FailureShare.Tolerance;
-        if (Obvious.StoppedWorking(figure) || (rose && (estimate?.Low > 0 || Obvious.FailsMore(shares))))
+        if (LargeChanges.StoppedWorking(figure) || (rose && (estimate?.Low > 0 || LargeChanges.FailsMore(shares))))
         {
             return measured with { Finding = Finding.MoreFailures };
         }

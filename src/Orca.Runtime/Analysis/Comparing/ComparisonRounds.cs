@@ -11,7 +11,7 @@ internal sealed class ComparisonRounds(int rounds, Tolerance tolerance, bool res
     private const int MostTries = 3;
 
     private readonly List<(Turn Turn, RunReport Report)> _done = [];
-    private readonly SeriesRows _rows = new();
+    private readonly ExperimentRows _rows = new();
     private string? _obstacle;
     private int _tries;
 

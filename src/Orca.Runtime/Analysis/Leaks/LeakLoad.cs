@@ -19,7 +19,7 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
 
     private static readonly TimeSpan UsualRound = TimeSpan.FromSeconds(10), LongestRound = TimeSpan.FromHours(24);
 
-    private readonly SeriesRows _rows = new();
+    private readonly ExperimentRows _rows = new();
     private RunReport? _warmUp;
     private double _mostRequests = UsualRequests;
 

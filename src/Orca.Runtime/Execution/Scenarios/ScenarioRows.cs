@@ -6,14 +6,14 @@ using Orca.Plans;
 
 namespace Orca.Execution.Scenarios;
 
-/// <summary>Chooses the rows of a scenario's circular feeds, and notes for a series how far its feeds came. Thread-safe.</summary>
+/// <summary>Chooses the rows of a scenario's circular feeds, and notes for an experiment how far its feeds came. Thread-safe.</summary>
 /// <param name="options">The run.</param>
 /// <param name="scenario">The scenario's index in the plan.</param>
 /// <param name="users">The most users that its closed load has at a time.</param>
 internal sealed class ScenarioRows(LoadEngineOptions options, int scenario, int users)
 {
     private readonly ConcurrentDictionary<object, StrongBox<long>> _taken = new(ReferenceEqualityComparer.Instance);
-    private readonly bool _isInSeries = options.Rows is not null;
+    private readonly bool _isInExperiment = options.Rows is not null;
     private readonly long _first = options.Rows?.Circular.ElementAtOrDefault(scenario) ?? 0;
     private readonly int _users = users;
     private long _next;
@@ -35,7 +35,7 @@ internal sealed class ScenarioRows(LoadEngineOptions options, int scenario, int 
     public long TakeCircular(long place)
     {
         var row = _first + place;
-        while (_isInSeries && Volatile.Read(ref _next) is var next && next <= row)
+        while (_isInExperiment && Volatile.Read(ref _next) is var next && next <= row)
         {
             Interlocked.CompareExchange(ref _next, row + 1, next);
         }
@@ -45,7 +45,7 @@ internal sealed class ScenarioRows(LoadEngineOptions options, int scenario, int 
 
     public void CountUnique(object feed)
     {
-        if (_isInSeries)
+        if (_isInExperiment)
         {
             Interlocked.Increment(ref _taken.GetOrAdd(feed, static _ => new()).Value);
         }

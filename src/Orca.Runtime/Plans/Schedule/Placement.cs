@@ -4,7 +4,9 @@ namespace Orca.Plans.Schedule;
 
 /// <summary>Where on the drones a scenario runs. All drones must agree, so the leader decides before any user starts.</summary>
 /// <param name="Shift">The slot of its first user and arrival, so that small scenarios land on different drones.</param>
-/// <param name="HasFewUsers">Whether <c>maxUsers</c> leaves a drone without a user. Arrivals then stay on the drones that have one.</param>
+/// <param name="HasFewUsers">
+/// Whether <c>maxUsers</c> leaves a drone without a user. Arrivals then stay on the drones that have one.
+/// </param>
 internal sealed record Placement(int Shift, bool HasFewUsers)
 {
     /// <summary>Places the scenarios of a plan, in their order.</summary>

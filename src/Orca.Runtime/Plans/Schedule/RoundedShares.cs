@@ -35,7 +35,8 @@ internal sealed class RoundedShares(RunPlan plan, int slots)
     }
 
     /// <summary>Gets the shares of the arrivals of a scenario with <see cref="Placement.HasFewUsers"/>.</summary>
-    public ImmutableArray<LocationShare> OfFewUsers(Scenario scenario) => ToShares(Count(scenario.MaxUsers, scenario.Shift, static _ => 1));
+    public ImmutableArray<LocationShare> OfFewUsers(Scenario scenario) =>
+        ToShares(Count(scenario.MaxUsers, scenario.Shift, static _ => 1));
 
     private double[] Count(int numbers, int shift, Func<int, long> weigh)
     {

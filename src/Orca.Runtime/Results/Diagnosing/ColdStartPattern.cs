@@ -10,15 +10,15 @@ internal static class ColdStartPattern
     private const double LeastFactor = 3;
     private const double LeastExcess = 250;
 
-    public static DiagnosisFinding? Find(Course course)
+    public static DiagnosisFinding? Find(ScenarioTimeline timeline)
     {
-        var (points, report) = (course.Iterations.Points, course.Report);
-        if (points.Count < 4 || course.Moments.Find(moment => moment.Figures.Started > 0) is not { } begin)
+        var (points, report) = (timeline.Iterations.Points, timeline.Report);
+        if (points.Count < 4 || timeline.Moments.Find(moment => moment.Figures.Started > 0) is not { } begin)
         {
             return null;
         }
 
-        var usual = Course.Quantile(points[(points.Count / 2)..].Select(point => point.Times.P90), 0.5);
+        var usual = ScenarioTimeline.Quantile(points[(points.Count / 2)..].Select(point => point.Times.P90), 0.5);
         var cold = points.TakeWhile(point => point.Times.P90 >= Math.Max(LeastFactor * usual, usual + LeastExcess)).ToList();
         var warm = points[cold.Count..];
         if (cold.Count == 0 || warm.Count < 3 || warm.Sum(point => point.Times.Count) < 20)
@@ -27,8 +27,8 @@ internal static class ColdStartPattern
         }
 
         var (peak, to) = (cold.Max(point => point.Times.Max), cold[^1].Moment.To);
-        var moments = course.Moments.FindAll(moment => moment.From >= begin.From && moment.To <= to);
-        var later = course.Moments.FindAll(moment => moment.From >= to && moment.To <= report.RunTime);
+        var moments = timeline.Moments.FindAll(moment => moment.From >= begin.From && moment.To <= to);
+        var later = timeline.Moments.FindAll(moment => moment.From >= to && moment.To <= report.RunTime);
 
         // Slow iterations of the warm-up can end before the first measured one starts.
         if (moments.Count == 0)
@@ -40,7 +40,7 @@ internal static class ColdStartPattern
 
         // The first connections take round trips for DNS, TCP, and TLS.
         var mayBeOwn = moments.Exists(moment => !moment.IsWhole || 3 * moment.OwnDelay > peak - usual)
-            || 5 * course.Farthest > peak - usual;
+            || 5 * timeline.Farthest > peak - usual;
 
         // A warm-up doesn't help if the load was higher at first, or if the rest is too slow as well.
         if (!isOnlyStart || mayBeOwn || WasLoadHigher(moments, later)
@@ -51,7 +51,7 @@ internal static class ColdStartPattern
 
         var after = report.WarmUp > TimeSpan.Zero ? " after the warm-up" : "";
         var (length, verb) = to - begin.From == TimeSpan.FromSeconds(1) ? ("second", "was") : (Figures.Clock(to - begin.From), "were");
-        var first = $"the first {length}{course.Of(course.Iterations)}{after} {verb} slow";
+        var first = $"the first {length}{timeline.Of(timeline.Iterations)}{after} {verb} slow";
         return new()
         {
             Kind = Kind,

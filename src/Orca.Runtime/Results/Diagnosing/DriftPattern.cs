@@ -14,8 +14,8 @@ internal static class DriftPattern
 
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(20);
 
-    public static DiagnosisFinding? Find(Course course, RunPlan plan) => FindSteadyLoads(course.Report, plan)
-        .Select(window => Find(course, window)).FirstOrDefault(finding => finding is not null);
+    public static DiagnosisFinding? Find(ScenarioTimeline timeline, RunPlan plan) => FindSteadyLoads(timeline.Report, plan)
+        .Select(window => Find(timeline, window)).FirstOrDefault(finding => finding is not null);
 
     /// <summary>Returns the long periods in which no scenario's load changed, the longest first.</summary>
     private static IEnumerable<RunWindow> FindSteadyLoads(RunReport report, RunPlan plan)
@@ -43,10 +43,10 @@ internal static class DriftPattern
             .OrderByDescending(window => window.To - window.From).Take(5);
     }
 
-    private static DiagnosisFinding? Find(Course course, RunWindow window)
+    private static DiagnosisFinding? Find(ScenarioTimeline timeline, RunWindow window)
     {
-        var steps = course.Steps.Select(step => Measure(course, step, window)).ToList();
-        var drift = Measure(course, course.Iterations, window) is { IsDrift: true } all
+        var steps = timeline.Steps.Select(step => Measure(timeline, step, window)).ToList();
+        var drift = Measure(timeline, timeline.Iterations, window) is { IsDrift: true } all
             ? all
             : steps.Where(step => step is { IsDrift: true }).MaxBy(step => step!.Last - step.First);
         if (drift is null)
@@ -64,7 +64,7 @@ internal static class DriftPattern
         return new()
         {
             Kind = Kind,
-            Text = $"At the same load, the typical time{course.Of(drift.Track)} rose from {first} to {last}.",
+            Text = $"At the same load, the typical time{timeline.Of(drift.Track)} rose from {first} to {last}.",
             Evidence = [.. evidence.OfType<string>()],
             From = window.From,
             To = window.To,
@@ -86,7 +86,7 @@ internal static class DriftPattern
     }
 
     /// <summary>Compares the quarters of a period; null if one of them has too little to tell.</summary>
-    private static Change? Measure(Course course, Track track, RunWindow window)
+    private static Change? Measure(ScenarioTimeline timeline, Track track, RunWindow window)
     {
         var length = (window.To - window.From) / Parts;
         var byPart = track.Points.Where(point => point.Moment.From >= window.From && point.Moment.To <= window.To)
@@ -101,17 +101,17 @@ internal static class DriftPattern
         var rise = levels[^1] - levels[0];
 
         // Long work hasn't ended yet in the first quarter, which makes that look fast.
-        var longest = track.Step is null ? course.Scenario.Measured.Response?.P95 : last.Max(point => point.Times.P50);
-        var isDrift = levels[^1] >= LeastFactor * levels[0] && rise >= LeastRise + course.DistanceSpread
+        var longest = track.Step is null ? timeline.Scenario.Measured.Response?.P95 : last.Max(point => point.Times.P50);
+        var isDrift = levels[^1] >= LeastFactor * levels[0] && rise >= LeastRise + timeline.DistanceSpread
             && levels.Zip(levels.Skip(1)).All(pair => pair.Second >= 0.9 * pair.First)
             && Level(last, 0.25) >= 1.25 * Level(first, 0.75)
             && Mean(last) >= 1.3 * Mean(first)
             && longest <= length.TotalMilliseconds / 2
-            && 2 * Course.Quantile(last.Select(point => point.Moment.OwnDelay), 0.5) < rise
+            && 2 * ScenarioTimeline.Quantile(last.Select(point => point.Moment.OwnDelay), 0.5) < rise
             && 2 * last.Count(point => point.Moment.IsDroneFull) < last.Count;
         return new(track, levels[0], levels[^1], isDrift);
 
-        static double Level(List<Point> part, double share) => Course.Quantile(part.Select(point => point.Times.P50), share);
+        static double Level(List<Point> part, double share) => ScenarioTimeline.Quantile(part.Select(point => point.Times.P50), share);
 
         static double Mean(List<Point> part) =>
             part.Sum(point => point.Times.Mean * point.Times.Count) / part.Sum(point => point.Times.Count);

@@ -3,11 +3,11 @@ using Orca.Measurement;
 namespace Orca.Results.Diagnosing;
 
 /// <summary>Intervals in which a scenario got no response or, if it doesn't use HTTP, in which no step or iteration passed.</summary>
-/// <param name="Course">The scenario.</param>
+/// <param name="Timeline">The scenario.</param>
 /// <param name="Moments">The intervals.</param>
 /// <param name="Next">The interval after them, or null if the gap lasts to the latest one.</param>
 /// <param name="RateBefore">The progress per second before them.</param>
-internal sealed record Gap(Course Course, List<Moment> Moments, Moment? Next, double RateBefore)
+internal sealed record Gap(ScenarioTimeline Timeline, List<Moment> Moments, Moment? Next, double RateBefore)
 {
     // One or two slow requests are outliers.
     private const int FewestWaiting = 3;
@@ -35,7 +35,7 @@ internal sealed record Gap(Course Course, List<Moment> Moments, Moment? Next, do
         {
             // Users in step with each other leave a gap whenever all of them wait for something that is always slow.
             var isOpen = Moments[0].Figures is { UsersAsked: 0, ArrivalsAsked: > 0 };
-            var times = Course.UsesHttp ? Work.Endpoints.Select(endpoint => endpoint.Times) : [Work.Active ?? Work.Response];
+            var times = Timeline.UsesHttp ? Work.Endpoints.Select(endpoint => endpoint.Times) : [Work.Active ?? Work.Response];
             var usual = times.Max(time => isOpen ? time?.Min : time?.P50) ?? 0;
             return To - From >= Shortest && RateBefore * Length / 1e3 >= FewestExpected && 3 * usual < Length;
         }
@@ -52,17 +52,17 @@ internal sealed record Gap(Course Course, List<Moment> Moments, Moment? Next, do
     /// <summary>Gets how many iterations haven't ended yet. That is none after a run.</summary>
     public long Running => Work.Started - Work.Finished - Work.Interrupted;
 
-    private WorkStatistics Work => Course.Scenario.Measured;
+    private WorkStatistics Work => Timeline.Scenario.Measured;
 
     // A drone that stood still skips intervals, or is late afterwards.
     private bool MayBeOwn => Moments.Append(Next).OfType<Moment>().Any(moment => !moment.IsWhole || 4 * moment.OwnDelay > Length)
-        || Course.Report.Drones.Any(drone => 2 * drone.SchedulingDelay?.Max > Length);
+        || Timeline.Report.Drones.Any(drone => 2 * drone.SchedulingDelay?.Max > Length);
 
     /// <summary>Returns the gaps of a scenario in order, except those that its drones may have caused.</summary>
-    public static IEnumerable<Gap> FindAll(Course course)
+    public static IEnumerable<Gap> FindAll(ScenarioTimeline timeline)
     {
-        var moments = course.Moments;
-        var load = course.Report.Completeness.Scenarios.FirstOrDefault(one => one.Name == course.Scenario.Name);
+        var moments = timeline.Moments;
+        var load = timeline.Report.Completeness.Scenarios.FirstOrDefault(one => one.Name == timeline.Scenario.Name);
         var isOpen = load is not { IterationsPlanned: > 0 } && moments.Exists(moment => moment.Figures.ArrivalsAsked > 0);
         for (var start = 1; start < moments.Count; start++)
         {
@@ -76,7 +76,7 @@ internal sealed record Gap(Course Course, List<Moment> Moments, Moment? Next, do
             {
                 var before = moments[Math.Max(0, start - 5)..start];
                 var rate = before.Sum(Progress) / before.Sum(one => one.Interval.Seconds);
-                if (new Gap(course, moments[start..end], moments.ElementAtOrDefault(end), rate) is { MayBeOwn: false } gap)
+                if (new Gap(timeline, moments[start..end], moments.ElementAtOrDefault(end), rate) is { MayBeOwn: false } gap)
                 {
                     yield return gap;
                 }
@@ -85,7 +85,7 @@ internal sealed record Gap(Course Course, List<Moment> Moments, Moment? Next, do
             start = end;
         }
 
-        long Progress(Moment moment) => course.UsesHttp ? moment.Answered : moment.Passed;
+        long Progress(Moment moment) => timeline.UsesHttp ? moment.Answered : moment.Passed;
 
         // After the last arrival, users only wait for what they have sent. Fixed iterations show in nothing but their users.
         bool HasLoad(Moment moment) =>
@@ -106,12 +106,12 @@ internal sealed record Gap(Course Course, List<Moment> Moments, Moment? Next, do
             return true;
         }
 
-        if (Course.UsesHttp)
+        if (Timeline.UsesHttp)
         {
             return Waiting.Count() >= FewestWaiting;
         }
 
-        var running = Course.Moments.TakeWhile(moment => moment.To <= To).Sum(moment => moment.Figures.Started - moment.Finished);
+        var running = Timeline.Moments.TakeWhile(moment => moment.To <= To).Sum(moment => moment.Figures.Started - moment.Finished);
         return running >= FewestWaiting && Next?.Times is { Count: >= FewestWaiting } times && times.Max >= Length;
     }
 

@@ -17,22 +17,22 @@ internal static class OutliersPattern
 
     /// <summary>Returns a finding for each such endpoint or, without HTTP, each such step, the costliest first.</summary>
     public static IEnumerable<DiagnosisFinding> Find(
-        Course course, DiagnosisFinding? stall, Func<int, string, double, bool> areOfSomeDrones)
+        ScenarioTimeline timeline, DiagnosisFinding? stall, Func<int, string, double, bool> areOfSomeDrones)
     {
         var stalled = (stall?.To - stall?.From)?.TotalMilliseconds ?? double.MaxValue;
         return
-            from subject in Subjects(course)
+            from subject in Subjects(timeline)
             let split = Split(subject.Times)
-            where split is not null && split.Slow < stalled / 2 && !areOfSomeDrones(course.Index, subject.Key, split.Slow / 2)
-            let moments = FindMoments(course, subject.Endpoint, split)
+            where split is not null && split.Slow < stalled / 2 && !areOfSomeDrones(timeline.Index, subject.Key, split.Slow / 2)
+            let moments = FindMoments(timeline, subject.Endpoint, split)
             where moments.Count > 0
             orderby split.Count * split.Slow descending
             select Describe(subject, split) with { From = moments[0].From, To = moments[^1].To };
     }
 
-    private static IEnumerable<Subject> Subjects(Course course)
+    private static IEnumerable<Subject> Subjects(ScenarioTimeline timeline)
     {
-        if (course.Report.Detail?.Measured[course.Index] is not { } work)
+        if (timeline.Report.Detail?.Measured[timeline.Index] is not { } work)
         {
             return [];
         }
@@ -40,16 +40,17 @@ internal static class OutliersPattern
         if (work.Endpoints.Count > 0)
         {
             return
-                from endpoint in course.Scenario.Measured.Endpoints
+                from endpoint in timeline.Scenario.Measured.Endpoints
                 where endpoint.Name != NameTable.OtherName
-                let name = endpoint.Name + course.Of(course.Iterations, "in")
+                let name = endpoint.Name + timeline.Of(timeline.Iterations, "in")
                 select new Subject(endpoint.Name, name, work.Endpoints[endpoint.Name].Times, endpoint);
         }
 
         // A step can contain think time.
         return work.Thinking is not null
             ? []
-            : course.Steps.Select(step => new Subject(step.Step!, course.Of(step)[" of ".Length..], work.Steps[step.Step!].Service, null));
+            : timeline.Steps.Select(
+                step => new Subject(step.Step!, timeline.Of(step)[" of ".Length..], work.Steps[step.Step!].Service, null));
     }
 
     /// <summary>Looks for a slow group with an almost empty range below it. A long tail has no such range.</summary>
@@ -81,16 +82,17 @@ internal static class OutliersPattern
     }
 
     /// <summary>Returns the intervals in which a few were slow among fast ones; none if the slow ones belong to one slow period.</summary>
-    private static List<Moment> FindMoments(Course course, EndpointStatistics? endpoint, Groups split)
+    private static List<Moment> FindMoments(ScenarioTimeline timeline, EndpointStatistics? endpoint, Groups split)
     {
-        var points = course.Iterations.Points;
-        var usual = points.Count == 0 ? 0 : Course.Quantile(points.Select(point => point.Times.P50), 0.25);
+        var points = timeline.Iterations.Points;
+        var usual = points.Count == 0 ? 0 : ScenarioTimeline.Quantile(points.Select(point => point.Times.P50), 0.25);
         var slow = points.FindAll(point => point.Times.Max >= usual + (split.Slow / 2));
         var mixed = slow.Where(point => point.Times.P50 < usual + (split.Slow / 2)).Select(point => point.Moment)
             .Where(moment => 4 * moment.OwnDelay < split.Slow && !moment.IsDroneFull).ToList();
 
         // If another endpoint can have made those iterations slow, only the slowest requests tell when this one was.
-        var isAlone = !course.Scenario.Measured.Endpoints.Any(other => other.Name != endpoint?.Name && other.Times?.P90 >= split.Slow / 2);
+        var isAlone =
+            !timeline.Scenario.Measured.Endpoints.Any(other => other.Name != endpoint?.Name && other.Times?.P90 >= split.Slow / 2);
         var starts = (endpoint?.Slowest ?? []).Select(request => request.At.TotalMilliseconds).Order().ToList();
         var isSpread = isAlone || starts.Zip(starts.Skip(1)).Count(pair => pair.Second - pair.First > Math.Max(1_000, split.Slow)) >= 2;
         return isSpread && mixed.Count >= 3 && mixed.Count >= 0.6 * slow.Count ? mixed : [];

@@ -22,8 +22,8 @@ internal static class Patterns
         }
 
         // The iterations of listeners end with the load, which looks like a stall.
-        var found = report.Scenarios.Select((_, index) => new Course(report, index))
-            .Where(course => course.Scenario.Measured.Listeners is null)
+        var found = report.Scenarios.Select((_, index) => new ScenarioTimeline(report, index))
+            .Where(timeline => timeline.Scenario.Measured.Listeners is null)
             .SelectMany(FindIn).OfType<DiagnosisFinding>().ToLookup(finding => finding.Kind);
         return
         [
@@ -34,16 +34,16 @@ internal static class Patterns
             .. found[ColdStartPattern.Kind].OrderByDescending(start => start.To).Take(1),
         ];
 
-        IEnumerable<DiagnosisFinding?> FindIn(Course course)
+        IEnumerable<DiagnosisFinding?> FindIn(ScenarioTimeline timeline)
         {
-            var (queue, stall) = (QueuePattern.Find(course), StallPattern.Find(course));
+            var (queue, stall) = (QueuePattern.Find(timeline), StallPattern.Find(timeline));
             if (queue is not null)
             {
                 return [queue, stall];
             }
 
-            var coldStart = stall is null ? ColdStartPattern.Find(course) : null;
-            return [stall, DriftPattern.Find(course, plan), .. OutliersPattern.Find(course, stall, areOfSomeDrones), coldStart];
+            var coldStart = stall is null ? ColdStartPattern.Find(timeline) : null;
+            return [stall, DriftPattern.Find(timeline, plan), .. OutliersPattern.Find(timeline, stall, areOfSomeDrones), coldStart];
         }
     }
 }

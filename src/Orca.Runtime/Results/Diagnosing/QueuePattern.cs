@@ -10,13 +10,14 @@ internal static class QueuePattern
     private const int FewestPoints = 4;
     private const double LeastRise = 250;
 
-    public static DiagnosisFinding? Find(Course course) => course.Moments.Exists(IsOpen)
-        ? Find(course, course.Iterations) ?? course.Steps.Select(step => Find(course, step)).FirstOrDefault(found => found is not null)
+    public static DiagnosisFinding? Find(ScenarioTimeline timeline) => timeline.Moments.Exists(IsOpen)
+        ? Find(timeline, timeline.Iterations)
+            ?? timeline.Steps.Select(step => Find(timeline, step)).FirstOrDefault(found => found is not null)
         : null;
 
     private static bool IsOpen(Moment moment) => moment.Figures is { ArrivalsAsked: > 0, UsersAsked: 0 };
 
-    private static DiagnosisFinding? Find(Course course, Track track)
+    private static DiagnosisFinding? Find(ScenarioTimeline timeline, Track track)
     {
         // After the last arrivals, only slow work is left, so any times rise.
         if (FindRise(track.Points.FindAll(point => IsOpen(point.Moment))) is not [var first, .., var last] rise || !IsSteady(rise))
@@ -24,7 +25,7 @@ internal static class QueuePattern
             return null;
         }
 
-        var later = course.Moments.FindAll(moment => moment.IsWhole && moment.From >= rise[rise.Count / 2].Moment.From
+        var later = timeline.Moments.FindAll(moment => moment.IsWhole && moment.From >= rise[rise.Count / 2].Moment.From
             && moment.To <= last.Moment.To);
         var (planned, finished) = (later.Sum(moment => moment.Figures.ArrivalsAsked), later.Sum(moment => moment.Finished));
         var offered = later.Sum(moment => moment.Figures.Arrivals + moment.Figures.Dropped);
@@ -41,19 +42,19 @@ internal static class QueuePattern
         // What has queued up goes on rising after the arrivals have ended.
         var top = track.Points.SkipWhile(point => point != last).TakeWhile(point => point.Times.P50 >= 0.9 * last.Times.P50)
             .MaxBy(point => point.Times.P50)!;
-        var (seconds, dropped) = (later.Sum(moment => moment.Interval.Seconds), course.Scenario.Measured.Dropped);
+        var (seconds, dropped) = (later.Sum(moment => moment.Interval.Seconds), timeline.Scenario.Measured.Dropped);
         var (from, to) = (Figures.Clock(later[0].From), Figures.Clock(later[^1].To));
-        var hasRequests = course.Scenario.Measured.Steps.Any(step => step.Http is not null);
+        var hasRequests = timeline.Scenario.Measured.Steps.Any(step => step.Http is not null);
         string?[] evidence =
         [
             $"From {from} to {to}, the {(hasRequests ? "target" : "run")} finished {Rate(finished)} of {Rate(asked)}.",
-            course.DescribeSpared(growth),
+            timeline.DescribeSpared(growth),
             dropped > 0 ? $"{Figures.Count(dropped, "arrival")} found no free user." : null,
         ];
         return new()
         {
             Kind = Kind,
-            Text = $"Times{course.Of(track)} rose steadily from {Figures.Time(Median(first))} to {Figures.Time(Median(top))}: "
+            Text = $"Times{timeline.Of(track)} rose steadily from {Figures.Time(Median(first))} to {Figures.Time(Median(top))}: "
                 + "a queue grew.",
             Evidence = [.. evidence.OfType<string>()],
             From = first.Moment.From,
@@ -73,7 +74,7 @@ internal static class QueuePattern
 
         // The median of three neighbors ignores a single slow or fast interval.
         var levels = points.Select((_, i) =>
-            Course.Quantile(points[Math.Max(0, i - 1)..Math.Min(points.Count, i + 2)].Select(Median), 0.49)).ToList();
+            ScenarioTimeline.Quantile(points[Math.Max(0, i - 1)..Math.Min(points.Count, i + 2)].Select(Median), 0.49)).ToList();
         var top = levels.Max();
         var end = levels.FindIndex(level => level >= 0.95 * top);
         var bottom = levels[..(end + 1)].Min();

@@ -87,7 +87,8 @@ internal static class ReportUpgrade
             // If enough requests to the endpoint had just the step's mean, they are taken to be the step's.
             var count = new WorkCount { Mean = (double)sum / step.Counted };
             var isConstant = double.IsInteger(count.Mean) && ofEndpoint?.Spread.GetValueOrDefault((int)count.Mean) >= step.Counted;
-            counts[CountLimits.NameOf(kind)] = isConstant ? count with { Spread = count.Spread.Add((int)count.Mean, step.Counted) } : count;
+            counts[CountLimits.NameOf(kind)] =
+                isConstant ? count with { Spread = count.Spread.Add((int)count.Mean, step.Counted) } : count;
         }
     }
 

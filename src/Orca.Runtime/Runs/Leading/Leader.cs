@@ -288,7 +288,7 @@ internal sealed partial class Leader
             ? [register]
             : [new(RunHistory.RegisterName, _version, SwarmJson.Write(history)), register];
         var copy = CompressedRun.Create(register, document);
-        Register[] registers = [.. written, copy, .. next.IsOver ? RunRemains.OfMembers(next, members.Values) : []];
+        Register[] registers = [.. written, copy, .. next.IsOver ? FinishedRunState.OfMembers(next, members.Values) : []];
         var reply = await PutAsync(registers, [("run", Math.Max(_view.Version, _view.ForeignVersion)), .. guards], _options.Names.DronesChannel, ct);
         if (reply?.Run != register.Version)
         {
@@ -366,7 +366,7 @@ internal sealed partial class Leader
 
         var (report, unstored) = await _results.CompleteAsync(ending with { StoppedBy = last.StoppedBy }, ct);
         last = last with { Verdict = report.Verdict.ToString().ToLowerInvariant(), ExitCode = report.ExitCode, EndTime = report.EndTime };
-        await LetDronesGoAsync(RunRemains.OfDocument(last, _spec!), ct);
+        await LetDronesGoAsync(FinishedRunState.OfDocument(last, _spec!), ct);
         if (!Leads && last.Terms is { HandsOver: true })
         {
             return Replaced();

@@ -79,7 +79,9 @@ internal sealed class LoadChangeSender(ISwarmStore store, SwarmNames names, stri
 
 internal static class SwarmLoadChanges
 {
-    /// <summary>Asks the leader of any run to change the load of a scenario. Returns the change once the leader has announced it.</summary>
+    /// <summary>
+    /// Asks the leader of any run to change the load of a scenario. Returns the change once the leader has announced it.
+    /// </summary>
     public static async Task<Outcome<LoadChange>> ChangeLoadAsync(
         this SwarmOverview swarm, string run, string scenario, string load, string by, TimeProvider clock, CancellationToken ct) =>
         await swarm.CheckRunAsync(run, ct) is { } problem

@@ -4,7 +4,9 @@ using StackExchange.Redis;
 namespace Orca.Swarm.Redis;
 
 /// <summary>Keeps package files in Redis, in chunks that are too small to delay the heartbeats of any run.</summary>
-/// <remarks>On a narrow link, a chunk travels in pieces. Its key only ever has all of it, so a drone on a fast link reads it at once.</remarks>
+/// <remarks>
+/// On a narrow link, a chunk travels in pieces. Its key only ever has all of it, so a drone on a fast link reads it at once.
+/// </remarks>
 internal sealed class PackageChunks(RedisConnection connection)
 {
     /// <summary>The size of a chunk. It's just below a size that Redis rounds its allocations up to.</summary>

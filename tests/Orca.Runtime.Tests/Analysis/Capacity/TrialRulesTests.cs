@@ -132,7 +132,7 @@ public sealed class TrialRulesTests
     {
         var trial = Trial with { Verdict = Verdict.Failed, P99 = 2000, Failed = failed, Reason = "It was slow." };
 
-        Assert.Equal(expected, CapacityAnswer.Describe(trial, Workshop.Good(TrialRules.Create(Plan, "a", null))));
+        Assert.Equal(expected, CapacityExperimentResult.Describe(trial, Workshop.Good(TrialRules.Create(Plan, "a", null))));
     }
 
     [Theory]

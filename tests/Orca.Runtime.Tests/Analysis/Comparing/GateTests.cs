@@ -178,7 +178,7 @@ public sealed class GateTests(ITestOutputHelper output)
 
         Assert.Equal((name, expected), (comparison.Rows[0].Figures[0].Name, comparison.Finding));
         Assert.Equal(baselineHasThem, comparison.Notes.Contains("The times of shop are active times: they leave out think time."));
-        Assert.Contains($"{name} of all scenarios", new ComparisonAnswer(comparison).ToHtml());
+        Assert.Contains($"{name} of all scenarios", new ComparisonExperimentResult(comparison).ToHtml());
 
         RunReport Thinking(double time, bool hasActive) =>
             With(Run(2000 + time), work => work with { Active = hasActive ? Run(time).Scenarios[0].Measured.Response : null });

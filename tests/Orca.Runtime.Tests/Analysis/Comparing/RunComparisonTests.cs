@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Orca.Analysis.Answers;
 using Orca.Analysis.Comparing;
+using Orca.Analysis.Experiments;
 using Orca.Results;
 
 namespace Orca.Tests.Analysis.Comparing;
@@ -120,15 +120,15 @@ public sealed class RunComparisonTests
         var comparison = ComparisonJudge.Compare([Run(50, noise: 0)], [Run(100, noise: 0)]);
 
         Assert.Equal(1, comparison.Rows[0].Figures[0].Change!.Value, 6);
-        Assert.Equal(4 * 2, new ComparisonAnswer(comparison).ToHtml().AsSpan().Count("<polyline points"));
+        Assert.Equal(4 * 2, new ComparisonExperimentResult(comparison).ToHtml().AsSpan().Count("<polyline points"));
     }
 
     [Fact]
     public void Answer_ManyRowsAndNamesWithMarkup_StaysTextAndFitsAComment()
     {
-        var answer = new ComparisonAnswer(ComparisonJudge.Compare(Five(() => Marked(50)), Five(() => Marked(60))));
+        var answer = new ComparisonExperimentResult(ComparisonJudge.Compare(Five(() => Marked(50)), Five(() => Marked(60))));
 
-        var summary = AnswerText.ToMarkdown(answer);
+        var summary = ExperimentText.ToMarkdown(answer);
 
         Assert.StartsWith("❌ **Failed: slower.** GET /", summary);
         Assert.InRange(summary.Length, 1000, 10_000);
@@ -146,7 +146,7 @@ public sealed class RunComparisonTests
     {
         var comparison = ComparisonJudge.Compare(Five(() => WithStep(50)), Five(() => WithStep(60)));
 
-        Assert.Equal(rows, string.Join(", ", new ComparisonAnswer(comparison).Table.Rows.Select(row => row.Cells[0]!.Text)));
+        Assert.Equal(rows, string.Join(", ", new ComparisonExperimentResult(comparison).Table.Rows.Select(row => row.Cells[0]!.Text)));
         Assert.Equal(4, comparison.Rows.Length);
 
         RunReport WithStep(double time)

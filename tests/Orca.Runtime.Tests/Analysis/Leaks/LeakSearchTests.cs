@@ -165,7 +165,8 @@ public sealed class LeakSearchTests
         var plan = new RunPlan { Name = "shop", Scenarios = [] };
         var wording = new LeakWording(Run((sent, _) => 2_048.0 * sent), new(plan, null, null));
 
-        var answer = new LeakAnswer(wording.Conclude(new() { Name = "shop", Services = ["Shop"], Kept = [kept] }, obstacle: null));
+        var answer =
+            new LeakExperimentResult(wording.Conclude(new() { Name = "shop", Services = ["Shop"], Kept = [kept] }, obstacle: null));
 
         Assert.Equal((sentence, sentence), (answer.Sentence, answer.Summary.Headline));
         Assert.Null(Oracles.SummaryLaws.FindFault(answer));

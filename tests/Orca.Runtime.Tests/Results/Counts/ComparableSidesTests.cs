@@ -48,7 +48,7 @@ public sealed class ComparableSidesTests : IDisposable
     {
         var difference = new TreeDifference(code is null ? [] : [code], settings is null ? [] : [settings], ["shop.db"]);
 
-        var answer = new ComparisonAnswer(difference.Explain(Compare(Orders(1), Orders(5))));
+        var answer = new ComparisonExperimentResult(difference.Explain(Compare(Orders(1), Orders(5))));
 
         Assert.Contains($"\"exitCode\": {exitCode}", answer.ToJson());
         Assert.Matches(pattern, answer.Sentence);
@@ -94,7 +94,7 @@ public sealed class ComparableSidesTests : IDisposable
         rounds.Add(baseline with { Scenarios = [baseline.Scenarios[0] with { Measured = measured with { Endpoints = [.. endpoints] } }] });
         rounds.Add(Run(Running(2, "GET /a", "POST /films", "PUT /rating")));
 
-        var answer = new ComparisonAnswer(rounds.Conclude());
+        var answer = new ComparisonExperimentResult(rounds.Conclude());
 
         Assert.Equal("partly compared", answer.Label);
         Assert.Matches("^Orca compared 1 of 3 endpoints: the baseline stopped at POST /films.*never reached PUT /rating", answer.Sentence);

@@ -1,5 +1,5 @@
-using Orca.Analysis.Answers;
 using Orca.Analysis.Comparing;
+using Orca.Analysis.Experiments;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Counts;
@@ -35,7 +35,7 @@ public sealed class CostComparisonTests
 
         var comparison = Compare(Usual, changed);
 
-        Assert.Equal(sentence is null ? "within bounds" : "more work", new ComparisonAnswer(comparison).Label);
+        Assert.Equal(sentence is null ? "within bounds" : "more work", new ComparisonExperimentResult(comparison).Label);
         Assert.StartsWith(sentence ?? "The new build has as many", comparison.Sentence, StringComparison.Ordinal);
         Assert.Equal(0, Compare(Usual, changed, [.. comparison.Work!.Value.Select(row => row.ToAccept).OfType<string>()]).ExitCode);
         Assert.DoesNotContain("1 more are", comparison.Sentence, StringComparison.Ordinal);
@@ -130,7 +130,7 @@ public sealed class CostComparisonTests
 
         Assert.Equal(0, comparison.ExitCode);
         Assert.All(comparison.Work!.Value, row => Assert.Null(row.ToAccept));
-        Assert.Equal("same counts", new ComparisonAnswer(comparison).Label);
+        Assert.Equal("same counts", new ComparisonExperimentResult(comparison).Label);
         Assert.Matches("SQL of GET /orders has changed.* from 6 kB to 459 kB.* allocated 110 kB instead of 66.5 kB", comparison.Sentence);
     }
 
@@ -139,11 +139,11 @@ public sealed class CostComparisonTests
     {
         var query = $"SELECT a FROM t WHERE {string.Concat(Enumerable.Repeat("b = ? AND ", 90))}``` <script> ORDER BY c";
 
-        var answer = new ComparisonAnswer(Compare(Running($"{query} LIMIT @p"), Running(query)));
+        var answer = new ComparisonExperimentResult(Compare(Running($"{query} LIMIT @p"), Running(query)));
 
-        Assert.Matches(@"```diff\n- SELECT a FROM .{1,200} LIMIT @p\n\+ SELECT a FROM .{1,200} BY c\n```\n", AnswerText.ToMarkdown(answer));
+        Assert.Matches(@"```diff\n- SELECT a FROM .{1,200} LIMIT @p\n\+ SELECT a FROM .{1,200} BY c\n```\n", ExperimentText.ToMarkdown(answer));
         Assert.Contains("&lt;script&gt; ORDER BY c <del>LIMIT @p</del>", answer.ToHtml(), StringComparison.Ordinal);
-        Assert.Contains("Removed `LIMIT @p`.", AnswerText.ToMarkdown(answer), StringComparison.Ordinal);
+        Assert.Contains("Removed `LIMIT @p`.", ExperimentText.ToMarkdown(answer), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -151,11 +151,11 @@ public sealed class CostComparisonTests
     [InlineData("a c", 1)]
     public void Of_OtherSql_IsAWarningUnlessTheCountsShowIt(string queries, int warnings)
     {
-        var answer = new ComparisonAnswer(Compare(Running("a", "b"), Running(queries.Split(' '))));
+        var answer = new ComparisonExperimentResult(Compare(Running("a", "b"), Running(queries.Split(' '))));
 
         Assert.EndsWith("The SQL of GET /orders has changed.", answer.Sentence, StringComparison.Ordinal);
         Assert.Equal(warnings, answer.Summary.Warnings.Count);
-        Assert.StartsWith(warnings == 0 ? "✅" : "⚠️", AnswerText.ToMarkdown(answer), StringComparison.Ordinal);
+        Assert.StartsWith(warnings == 0 ? "✅" : "⚠️", ExperimentText.ToMarkdown(answer), StringComparison.Ordinal);
     }
 
     [Fact]

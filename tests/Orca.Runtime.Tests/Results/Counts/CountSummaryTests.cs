@@ -1,5 +1,5 @@
-using Orca.Analysis.Answers;
 using Orca.Analysis.Comparing;
+using Orca.Analysis.Experiments;
 using Orca.Results;
 using Orca.Results.Counts;
 using Orca.TestKit;
@@ -28,7 +28,7 @@ public sealed class CountSummaryTests
         Assert.All(rows, row => Assert.Equal("Orders.cs:18", row.Cells[^1]?.Text));
         var counted = $"{failing.Count} of {queries.Length} endpoints do more work than in the baseline.";
         Assert.Equal(failing.Count > 1, answer.Summary is { Details: "" } summary && summary.Headline == counted);
-        Assert.DoesNotContain(" 0%", string.Concat(AnswerText.ToLines(answer, null, true, new(false), 100)), StringComparison.Ordinal);
+        Assert.DoesNotContain(" 0%", string.Concat(ExperimentText.ToLines(answer, null, true, new(false), 100)), StringComparison.Ordinal);
     });
 
     [Theory]
@@ -84,6 +84,6 @@ public sealed class CountSummaryTests
         Scans = new(),
     };
 
-    private static ComparisonAnswer Compare(EndpointWork[] before, EndpointWork[] after) => new(ComparisonJudge.Compare(
+    private static ComparisonExperimentResult Compare(EndpointWork[] before, EndpointWork[] after) => new(ComparisonJudge.Compare(
         [Run(new() { Endpoints = [.. before], HasHook = true })], [Run(new() { Endpoints = [.. after], HasHook = true })]));
 }

@@ -123,8 +123,8 @@ public sealed class ProfileTests
             "Shop.List (A.cs:1) ran for 31.5 ms in each request, up from 2.5 ms. Most of that is compiling, in Ef.CompileQuery (Ef).",
             comparison.Notes[0]);
         Assert.Equal("Cause in 4 of 4 new runs: Shop spent the time computing.", comparison.Notes[1]);
-        Assert.Equal("Shop.List", (string?)JsonNode.Parse(new ComparisonAnswer(comparison).ToJson())!["grown"]![0]!["method"]);
-        Assert.Contains("<orca-flame", new ComparisonAnswer(comparison).ToHtml(), StringComparison.Ordinal);
+        Assert.Equal("Shop.List", (string?)JsonNode.Parse(new ComparisonExperimentResult(comparison).ToJson())!["grown"]![0]!["method"]);
+        Assert.Contains("<orca-flame", new ComparisonExperimentResult(comparison).ToHtml(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,31 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Orca.Results.Stored;
+
+/// <summary>What a history shows of the stored result of a comparison, a search, or a test for leaks.</summary>
+internal sealed record StoredExperiment(
+    string Schema, string Sentence, int ExitCode, Finding? Finding = null, CapacityLimit? Limit = null, decimal? Rate = null,
+    LeakResult? Result = null)
+{
+    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
+    {
+        Converters = { new JsonStringEnumConverter() },
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    /// <summary>Returns null if the file can't be read, or has an unknown schema.</summary>
+    public static StoredExperiment? Read(string path)
+    {
+        try
+        {
+            var answer = JsonSerializer.Deserialize<StoredExperiment>(File.ReadAllText(path), Options);
+            return answer?.Schema is "orca.comparison/1" or "orca.capacity/1" or "orca.leaks/1" ? answer : null;
+        }
+        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
