@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
-using Orca.Measurement;
 using Orca.Measurement.Wire;
 using Orca.Packages;
 using Orca.Plans;

@@ -1,4 +1,3 @@
-using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Plans;
 using Orca.TestKit;

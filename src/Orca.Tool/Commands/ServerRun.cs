@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Orca.Hosting;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Live;
 using Orca.Outputs.Console;

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using Orca.Measurement.Histograms;
 using Orca.Outputs.Files;
-using Orca.Plans;
 using Orca.Results;
 using Orca.TestKit;
 

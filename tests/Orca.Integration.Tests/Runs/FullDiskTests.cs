@@ -1,4 +1,3 @@
-using Orca.Results;
 using Orca.TestKit;
 
 namespace Orca.Tests.Runs;

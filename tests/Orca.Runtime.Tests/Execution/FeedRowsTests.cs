@@ -2,7 +2,6 @@ using System.Text.Json;
 using Orca.Execution.Users;
 using Orca.Plans;
 using Orca.Results;
-using Orca.TestKit;
 
 namespace Orca.Tests.Execution;
 

@@ -1,5 +1,4 @@
 using Orca.Outputs.Files;
-using Orca.Plans;
 using Orca.Results;
 using Orca.Tests.Results;
 

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Orca.Outputs.Files;
 using Orca.Outputs.Sinks;
-using Orca.Plans;
 using Orca.Results;
 using Orca.Tests.Results;
 

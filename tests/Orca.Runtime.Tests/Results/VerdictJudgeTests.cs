@@ -1,4 +1,3 @@
-using Orca.Measurement;
 using Orca.Plans;
 using Orca.Results;
 

@@ -1,13 +1,10 @@
 using System.Collections.Immutable;
-using System.Text;
 using Orca.Packages;
 using Orca.Plans;
 using Orca.Plans.Schedule;
 using Orca.Runs.Leading;
 using Orca.Swarm;
 using Orca.Tests.Execution;
-using Orca.Tests.Results;
-using Orca.Tests.Simulation;
 
 namespace Orca.Tests.Runs;
 

@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json.Nodes;
 using Orca.Plans;
 using Orca.Results;
 using Orca.Runs.Leading;

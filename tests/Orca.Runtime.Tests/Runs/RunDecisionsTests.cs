@@ -1,5 +1,4 @@
 using Orca.Packages;
-using Orca.Plans;
 using Orca.Results;
 using Orca.Runs.Leading;
 using Orca.Swarm;

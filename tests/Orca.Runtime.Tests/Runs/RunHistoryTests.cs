@@ -1,4 +1,3 @@
-using System.Text;
 using Orca.Results;
 using Orca.Runs.Leading;
 using Orca.Swarm;

@@ -1,4 +1,3 @@
-using Orca.Plans;
 using Orca.Results;
 using Orca.Swarm;
 using Orca.Tests.Simulation;

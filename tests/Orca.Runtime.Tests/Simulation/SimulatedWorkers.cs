@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Orca.Runs.Workers;
 
 namespace Orca.Tests.Simulation;

@@ -1,7 +1,5 @@
-using System.Buffers.Text;
 using System.Text;
 using System.Text.Json;
-using Microsoft.Extensions.Configuration;
 using Orca.Execution.Requests;
 using Orca.Hosting.HttpFiles;
 using Orca.Hosting.Sources;

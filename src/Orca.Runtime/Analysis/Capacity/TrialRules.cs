@@ -5,7 +5,6 @@ using Orca.Plans;
 using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Facts;
-using Orca.Results.Statistics;
 using Orca.Results.Text;
 using Orca.Results.Thresholds;
 

@@ -7,7 +7,6 @@ using Orca.Plans;
 using Orca.Results;
 using Orca.Results.Merging;
 using Orca.Results.Reporting;
-using Orca.Results.Series;
 using Orca.Swarm;
 
 namespace Orca.Runs.Leading;
