@@ -106,18 +106,23 @@ public sealed class FinalFiguresOnRealServerTests
         Assert.Equal(release is "2.5", figures.Keys.Any(key => key.EndsWith("exceptions", StringComparison.Ordinal)));
     }
 
-    [Fact]
-    public async Task Store_WithFinalFiguresOfARelease_ShowsAllOfThem()
+    [Theory]
+    [InlineData("2.6", "expected_errors_share", "unfinished_share")]
+    [InlineData("2.7", "expected_errors_share", "unfinished_share")]
+    [InlineData("2.8")]
+    public async Task Store_WithFinalFiguresOfARelease_ShowsAllOfThemAndContinuesTheirHistory(string release, params string[] addedLater)
     {
         await SetUpAsReleasedAsync("2.6");
-        var stored = ReadReleasedDocuments("2.6").Replace("-default\"", $"-{_swarm}\"", StringComparison.Ordinal);
+        var stored = ReadReleasedDocuments(release).Replace("-default\"", $"-{_swarm}\"", StringComparison.Ordinal);
 
         await StoreServer.SendAsync(HttpMethod.Post, "_bulk?refresh=true", stored);
 
-        var json = StoredRecord.Read("report.json", "2.6");
-        await CheckFiguresAsync(json, addedLater: ["expected_errors_share", "unfinished_share"]);
+        var json = StoredRecord.Read("report.json", release);
+        await CheckFiguresAsync(json, addedLater);
+        var report = Workshop.Good(RunReportJson.Read(json));
+        await StoreServer.StoreAsync(_swarm, report with { RunId = "new" });
         using var archive = await OpenAsync();
-        Assert.Equal(Workshop.Good(RunReportJson.Read(json)).Fingerprint, Assert.Single((await archive.ListAsync(Token)).Runs).Fingerprint);
+        Assert.Equal([report.Fingerprint, report.Fingerprint], (await archive.ListAsync(Token)).Runs.Select(run => run.Fingerprint));
     }
 
     [Fact]
@@ -196,12 +201,15 @@ public sealed class FinalFiguresOnRealServerTests
             select ($"{subject} {value.Key.Split('.')[^1]}", (double)value.Value![0]!);
         var expected = ReportJsonFigures.Read(json);
         expected.Keys.Where(key => addedLater.Contains(key.Split(' ')[^1])).ToList().ForEach(key => expected.Remove(key));
-        Assert.Equal(expected.ToList(), [.. new SortedDictionary<string, double>(indexed.ToDictionary())]);
+
+        // Only 2.8 stored rows for other clients.
+        SortedDictionary<string, double> stored = new(indexed.ToDictionary());
+        Assert.Equal(expected.ToList(), [.. stored.Where(figure => !figure.Key.Contains("(other clients)", StringComparison.Ordinal))]);
         Assert.Equal(
             ["channel", "endpoint", "run", "scenario", "step", "threshold"], expected.Keys.Select(key => key.Split(' ')[0]).Distinct());
 
         using var archive = await OpenAsync();
         var read = Workshop.Good(await archive.ReadAsync([$"{JsonNode.Parse(json)!["runId"]}"], Token));
-        Assert.Equal(expected, Flatten(Assert.Single(read).Value));
+        Assert.Equal(stored, Flatten(Assert.Single(read).Value));
     }
 }

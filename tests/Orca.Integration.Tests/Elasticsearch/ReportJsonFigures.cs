@@ -58,6 +58,15 @@ internal sealed class ReportJsonFigures
     // In these reports, each step sends requests to one endpoint.
     private void AddWork(string scenario, List<JsonNode> endpoints)
     {
+        foreach (var endpoint in endpoints)
+        {
+            Add($"endpoint {scenario} {endpoint["name"]} sent_bytes", (double?)endpoint["sent"]?["mean"]);
+            foreach (var step in Items(endpoint["steps"]).Where(step => _values.ContainsKey($"step {scenario} {step["name"]} count")))
+            {
+                Add($"step {scenario} {step["name"]} sent_bytes", (double?)endpoint["sent"]?["mean"]);
+            }
+        }
+
         foreach (var (endpoint, count) in endpoints.SelectMany(_ => Counts, (endpoint, count) => (endpoint, count)))
         {
             Add($"endpoint {scenario} {endpoint["name"]} {count}", (double?)endpoint[count]?["mean"]);
