@@ -28,7 +28,8 @@ public sealed class WebCallTests
     [Theory]
     [InlineData("utf8mb4", "utf-8", "C3A9", "é")]
     [InlineData("\"no such\"", "utf-8", "C3A9", "é")]
-    [InlineData("cp1251", "utf-8", "C6", "Ж")]
+    [InlineData("shift-jis", "utf-8", "93FA", "日")]
+    [InlineData("ks_c_5601-1987", "utf-8", "C7D1", "한")]
     public async Task Page_WithAnyCharset_IsReadAsInABrowser(string label, string meta, string hex, string expected)
     {
         await using var site = await Site.StartAsync(async context =>

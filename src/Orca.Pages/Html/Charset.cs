@@ -1,31 +1,23 @@
 using System.Text;
-using AngleSharp.Text;
 
 namespace Orca.Pages.Html;
 
 /// <summary>Finds encodings by their labels on the web, and encodes text as forms do.</summary>
 internal static class Charset
 {
-    private static readonly EncoderReplacementFallback Nothing = new("");
-
-    // AngleSharp does this too, but only when it first parses. If its table is read before that, each code page in it is UTF-8.
-    static Charset() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
-
     /// <summary>Gets the encoding of a page that names none.</summary>
-    public static Encoding Default => field ??= Find("windows-1252")!;
+    public static Encoding Default { get; } = Find("windows-1252")!;
 
-    /// <summary>Returns the encoding that a browser takes for a label, or null. It writes nothing for a character that it lacks.</summary>
-    public static Encoding? Find(string? label)
+    public static Encoding? Find(string? label) => label?.Trim(' ', '"', '\'').ToLowerInvariant() switch
     {
-        var name = label?.Trim(' ', '"', '\'') ?? "";
-        if (!TextEncoding.IsSupported(name))
-        {
-            return null;
-        }
-
-        var found = TextEncoding.Resolve(name);
-        return found is UTF8Encoding ? Encoding.UTF8 : Encoding.GetEncoding(found.CodePage, Nothing, Encoding.UTF8.DecoderFallback);
-    }
+        null or "" => null,
+        "utf-8" or "utf8" => Encoding.UTF8,
+        "utf-16" or "utf-16le" => Encoding.Unicode,
+        "utf-16be" => Encoding.BigEndianUnicode,
+        "iso-8859-1" or "iso8859-1" or "latin1" or "us-ascii" or "ascii" or "cp1252" => Find("windows-1252"),
+        "iso-8859-9" or "latin5" => Find("windows-1254"),
+        var name => CodePagesEncodingProvider.Instance.GetEncoding(name, new EncoderReplacementFallback(""), Encoding.UTF8.DecoderFallback),
+    };
 
     /// <summary>Returns the encoding that a <c>Content-Type</c> names, or null.</summary>
     public static Encoding? OfContentType(string? type) =>
@@ -38,7 +30,7 @@ internal static class Charset
     public static string NameOf(Encoding encoding) => encoding.WebName switch
     {
         "shift_jis" => "Shift_JIS",
-        "gb18030" => "GBK",
+        "gb2312" => "GBK",
         "big5" => "Big5",
         var name => name.StartsWith("windows", StringComparison.Ordinal) ? name : name.ToUpperInvariant(),
     };
