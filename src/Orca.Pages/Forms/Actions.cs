@@ -107,8 +107,7 @@ internal sealed partial class Actions(PageTree tree, FormInput input, bool usesL
             return enhanced with { Posted = method == "post" ? new(tree, form, input) : null };
         }
 
-        var accepted = form.GetAttribute("accept-charset")?.Split(' ', ',').Select(Charset.Find).FirstOrDefault(found => found is not null);
-        var encoding = accepted?.AsciiCompatible() ?? Page.Encoding;
+        var encoding = Charset.OfForm(form)?.AsciiCompatible() ?? Page.Encoding;
         var entries = input.EntriesOf(tree, form, button, Charset.NameOf(encoding));
         if (postBack is not null && button is null)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using AngleSharp.Dom;
 
 namespace Orca.Pages.Html;
 
@@ -18,6 +19,10 @@ internal static class Charset
         "iso-8859-9" or "latin5" => Find("windows-1254"),
         var name => CodePagesEncodingProvider.Instance.GetEncoding(name, new EncoderReplacementFallback(""), Encoding.UTF8.DecoderFallback),
     };
+
+    /// <summary>Returns the encoding in which a form asks to be sent, or null.</summary>
+    public static Encoding? OfForm(IElement form) =>
+        form.GetAttribute("accept-charset")?.Split(' ', ',').Select(Find).FirstOrDefault(found => found is not null);
 
     /// <summary>Returns the encoding that a <c>Content-Type</c> names, or null.</summary>
     public static Encoding? OfContentType(string? type) =>

@@ -77,6 +77,17 @@ public sealed class HarReaderTests
         Assert.Contains($"\"{expected}\"", new Har().Page("GET /", form).Page(request, "Hi").Test);
     }
 
+    [Theory]
+    [InlineData("latin1", "UTF-8", "K%C3%B6ln")]
+    [InlineData("utf-8", "odd latin1", "K%F6ln")]
+    public void Convert_FormThatNamesACharset_IsReadInThatOne(string ofPage, string ofForm, string sent)
+    {
+        var page = $"<meta charset={ofPage}><form action=/other accept-charset=shift_jis></form>"
+            + $"<form method=post action=/a accept-charset='{ofForm}'><input name=q><button>Go</button></form>";
+
+        Assert.Contains("\"Köln\"", new Har().Page("GET /", page).Page($"POST /a q={sent}", "Hi").Test);
+    }
+
     [Fact]
     [Trait("Duration", "Slow")]
     public void Fuzz_DamagedFile_GivesValidCodeOrOneProblem() => Fuzz.Run(300, random =>

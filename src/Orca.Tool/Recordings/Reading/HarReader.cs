@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using AngleSharp.Html.Parser;
 using Orca.Pages.Html;
 using Orca.Tool.Recordings.Words;
 
@@ -28,15 +29,20 @@ internal static partial class HarReader
 
             List<HarEntry> entries = [];
             var charset = Encoding.UTF8;
+            Exchange? page = null;
             foreach (var entry in log.Items("entries"))
             {
-                if (ReadEntry(entry, entries.LastOrDefault()?.Exchange.Ended ?? DateTimeOffset.UnixEpoch, charset) is { } exchange)
+                var lastEnd = entries.LastOrDefault()?.Exchange.Ended ?? DateTimeOffset.UnixEpoch;
+                if (ReadEntry(entry, lastEnd, action => CharsetOfForm(page, action) ?? charset) is { } exchange)
                 {
                     entries.Add(new(entry, exchange));
 
-                    // The forms of a page are sent in its character set.
-                    var ofPage = exchange is { IsHtml: true, Content: [_, ..] html } ? CharsetOf(exchange.ContentType, html) : null;
-                    charset = ofPage ?? charset;
+                    // A form that names no character set is sent in that of its page.
+                    if (exchange is { IsHtml: true, Content: [_, ..] html })
+                    {
+                        page = exchange;
+                        charset = CharsetOf(exchange.ContentType, html) ?? charset;
+                    }
                 }
             }
 
@@ -55,7 +61,21 @@ internal static partial class HarReader
     private static Encoding? CharsetOf(string type, string text) =>
         Charset.OfContentType(type) ?? (type.Contains("html") ? Charset.Find(MetaCharset().Match(text).Groups[1].Value) : null);
 
-    private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd, Encoding ofPage)
+    private static Encoding? CharsetOfForm(Exchange? page, Uri action)
+    {
+        if (page?.Content is not { } html || !html.Contains("accept-charset", StringComparison.OrdinalIgnoreCase))
+        {
+            return null;
+        }
+
+        using var document = new HtmlParser().ParseDocument(html);
+        return document.Forms
+            .Where(form => Uri.TryCreate(page.Address, form.GetAttribute("action") ?? "", out var own)
+                && own.LocalPath == action.LocalPath)
+            .Select(Charset.OfForm).FirstOrDefault(found => found is not null);
+    }
+
+    private static Exchange? ReadEntry(JsonElement entry, DateTimeOffset lastEnd, Func<Uri, Encoding> findCharset)
     {
         var (request, response) = (entry.Member("request"), entry.Member("response"));
         var method = request.Text("method").Trim().ToUpperInvariant();
@@ -76,7 +96,7 @@ internal static partial class HarReader
 
         // Scripts encode their fields as UTF-8, whatever the page declares.
         var isNavigation = kind is ExchangeKind.Page || headers.ValueOf("Sec-Fetch-Mode") == "navigate";
-        var charset = isNavigation ? ofPage.AsciiCompatible() : Encoding.UTF8;
+        var charset = isNavigation ? findCharset(address).AsciiCompatible() : Encoding.UTF8;
         return new()
         {
             Began = ReadTime(entry.Text("startedDateTime")) ?? lastEnd,

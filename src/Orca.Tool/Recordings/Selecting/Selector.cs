@@ -103,8 +103,10 @@ internal static partial class Selector
     }
 
     public static bool IsSameAs(this Uri address, Uri other) => address.HasOriginOf(other)
-        && HttpUtility.UrlDecode(address.PathAndQuery.Split('#')[0]).TrimEnd('?')
-            == HttpUtility.UrlDecode(other.PathAndQuery).TrimEnd('?');
+        && BytesOf(address.PathAndQuery.Split('#')[0]).SequenceEqual(BytesOf(other.PathAndQuery));
+
+    // An address can be in any charset.
+    private static byte[] BytesOf(string address) => HttpUtility.UrlDecodeToBytes(address.TrimEnd('?'));
 
     private static Uri? NextAddress(Exchange last, ExchangeKind kind)
     {
