@@ -143,7 +143,8 @@ internal sealed class ExperimentLauncher(
         {
             // With the same seed, later runs would repeat the keys that the target has stored or cached.
             // A program tears down once, after all runs.
-            var next = prepared with { Spec = spec, Plan = spec.Plan with { Seed = spec.Plan.Seed ^ _started++ }, TearDown = null };
+            var plan = spec.Plan with { Seed = spec.Plan.Seed ^ _started++ };
+            var next = prepared with { Spec = spec with { Plan = plan }, TearDown = null };
             var result = await RunOneAsync(next, folder).ConfigureAwait(false);
             return prepared.FindServiceExit?.Invoke() is { } exit ? new(ExitCode.Failed, null, [exit]) : result;
         }

@@ -48,18 +48,20 @@ internal sealed partial record ProgramRun(RunPlan Plan, IReadOnlyDictionary<stri
 
     private PreparedRun Finish(PreparedRun prepared) => prepared with
     {
-        Spec = prepared.Spec with { Shared = Shared },
-        Plan = prepared.Plan with
-        {
-            ReplacedSecrets = [.. Plan.ReplacedSecrets.Union(prepared.Plan.ReplacedSecrets)],
-            LeavesOutScenarios = Plan.LeavesOutScenarios || prepared.Plan.LeavesOutScenarios,
-            Warnings = [.. Plan.Warnings.Union(prepared.Plan.Warnings)],
-            IgnoredInput = Plan.IgnoredInput,
-            HasGivenTarget = Plan.HasGivenTarget,
-            Environments = Plan.Environments,
-        },
+        Spec = prepared.Spec with { Plan = AddNotes(prepared.Plan), Shared = Shared },
         Stop = Lifecycle?.Stop,
         TearDown = Lifecycle is null ? null : Lifecycle.TearDownAsync,
+    };
+
+    // On a swarm, the plan was read from its file again, which doesn't have these.
+    private RunPlan AddNotes(RunPlan read) => read with
+    {
+        ReplacedSecrets = [.. Plan.ReplacedSecrets.Union(read.ReplacedSecrets)],
+        LeavesOutScenarios = Plan.LeavesOutScenarios || read.LeavesOutScenarios,
+        Warnings = [.. Plan.Warnings.Union(read.Warnings)],
+        IgnoredInput = Plan.IgnoredInput,
+        HasGivenTarget = Plan.HasGivenTarget,
+        Environments = Plan.Environments,
     };
 
     /// <summary>Prepares a run in this process. It needs no package, so the report names the program instead.</summary>
