@@ -131,12 +131,24 @@ internal sealed class RequestData(IEnumerable<string> paths)
         var keys = rows.Select(FindKey).ToList();
         if (!keys.Contains(null))
         {
-            return [.. rows.Zip(keys, (row, key) => RequestValues.ReadText(row[key!]) ?? "null")];
+            return [.. rows.Select((row, index) => ReadValue(row[keys[index]!], index + 1))];
         }
 
         return keys.TrueForAll(key => key is null)
             ? null
             : throw new FormatException($"Row {keys.IndexOf(null) + 1} of {file.Name} has no '{name}'. Give each row a value.");
+
+        string ReadValue(JsonElement value, int row)
+        {
+            try
+            {
+                return RequestValues.ReadText(value) ?? "null";
+            }
+            catch (InvalidOperationException e)
+            {
+                throw new FormatException($"Row {row} of {file.Name} has half of a character in '{name}'. Remove its escape.", e);
+            }
+        }
 
         string? FindKey(Row row) =>
             row.ContainsKey(name) ? name : row.Keys.FirstOrDefault(key => key.Equals(name, StringComparison.OrdinalIgnoreCase));

@@ -33,6 +33,8 @@ public sealed class RequestDataTests : IDisposable
     [InlineData("rows.csv", "ada,S3cret\nbob,other", "'{{name}}' isn't defined. Name a column of rows.csv")]
     [InlineData("rows.json", """[{"name":1},{}]""", "Row 2 of rows.json has no 'name'")]
     [InlineData("rows.csv", "name,Host\na,b", "'{{host}}' is a column of a data file")]
+    [InlineData("rows.json", """[{"name":"a"},{"name":"S3cret\ud800"}]""", "Row 2 of rows.json has half of a character in 'name'")]
+    [InlineData("rows.json", """[{"name":"a","S3cret\ud800":1}]""", "rows.json")]
     [InlineData("rows.json", "[1]", "not a valid Row")]
     public void Read_WrongDataFile_SaysWhyOnce(string file, string text, string expected)
     {
