@@ -27,6 +27,13 @@ internal sealed class Charsets : EncodingProvider
     /// <summary>Makes a body readable as text. Its bytes stay as they are.</summary>
     public static void MakeReadable(HttpContent content, string contentType)
     {
+        // Servers send this, but .NET then takes the whole header for invalid.
+        if (contentType.EndsWith(';'))
+        {
+            content.Headers.Remove("Content-Type");
+            content.Headers.TryAddWithoutValidation("Content-Type", contentType.TrimEnd(';'));
+        }
+
         if (contentType.Contains('=', StringComparison.Ordinal) && !contentType.EndsWith("=utf-8", StringComparison.OrdinalIgnoreCase)
             && content.Headers.ContentType is { CharSet: { } label } type)
         {
@@ -37,7 +44,8 @@ internal sealed class Charsets : EncodingProvider
 
     /// <summary>Returns the encoding of a body. Reading <c>ContentType</c> would rewrite the header that a redirect sends again.</summary>
     public static Encoding Of(HttpContent content) => Find(
-        content.Headers.NonValidated.TryGetValues("Content-Type", out var text) && MediaTypeHeaderValue.TryParse($"{text}", out var type)
+        content.Headers.NonValidated.TryGetValues("Content-Type", out var text)
+        && MediaTypeHeaderValue.TryParse($"{text}".TrimEnd(';'), out var type)
             ? type.CharSet
             : null);
 

@@ -14,6 +14,7 @@ public class ResponseBodyTests
     [Theory]
     [InlineData("windows-1252", "80", "€")]
     [InlineData("cp1252", "80", "€")]
+    [InlineData("windows-1251;", "C6", "Ж")]
     [InlineData("\"Shift_JIS\"", "82A0", "あ")]
     [InlineData("ISO-8859-1", "F6", "ö")]
     [InlineData("utf8", "C3B6", "ö")]
