@@ -2,6 +2,7 @@ using Orca.Analysis.Comparing;
 using Orca.Hosting;
 using Orca.Outputs.Files;
 using Orca.Results;
+using Orca.Results.Stored;
 
 namespace Orca.Tool.Reports;
 
@@ -54,6 +55,11 @@ internal static class ReportSearch
             .Select(ReportFolder.FindReport)
             .Where(File.Exists)
             .MaxBy(File.GetLastWriteTimeUtc);
-        return newest is not null ? newest : new Problem($"No {Name} found in the subfolders of '{Path.GetFullPath(path)}'.") { Advice = "Pass a run's folder. A run that was killed in its first 10 s has no report." };
+        return newest is not null ? newest : new Problem($"No {Name} found in the subfolders of '{Path.GetFullPath(path)}'.")
+        {
+            Advice = File.Exists(Path.Combine(path, "summary.md"))
+                ? StoredExperiment.Advice
+                : "Pass a run's folder. A run that was killed in its first 10 s has no report.",
+        };
     }
 }

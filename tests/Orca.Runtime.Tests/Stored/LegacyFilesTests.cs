@@ -83,6 +83,12 @@ public sealed class LegacyFilesTests
         Assert.Equal(
             "The report has schema 'orca.report/2', and this version reads 'orca.report/1': update Orca.",
             Workshop.OnlyProblem(RunReportJson.Read("""{"schema":"orca.report/2","totals":[]}""")).ToString());
+        Assert.Equal(
+            "The report has revision 2, and this version reads up to 1: update Orca.",
+            Workshop.OnlyProblem(RunReportJson.Read("""{"schema":"orca.report/1","revision":2,"totals":[]}""")).ToString());
+        Assert.StartsWith(
+            "The file isn't the report of one run. For a comparison,",
+            Workshop.OnlyProblem(RunReportJson.Read("""{"schema":"orca.comparison/1"}""")).ToString());
         Assert.Equal("The package lock has format 2, but this Orca reads format 1: update Orca.", Workshop.OnlyProblem(PackageLockJson.Read("""{"root":[],"version":2}""")).ToString());
         Assert.StartsWith("The plan has format 2, but this Orca reads format 1: update Orca", Workshop.OnlyProblem(ReadPlan("""{"format":2,"stages":[]}""")).What);
     }

@@ -13,7 +13,7 @@ internal static class ReportReader
     // Generated code would set a missing property to null instead of its default, and earlier versions wrote fewer properties.
     private static readonly JsonSerializerOptions Options = new(ReportJsonContext.Default.Options)
     {
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { AddChecks, DefaultToNoRevision, OldNames.Map } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { AddChecks, ReadRevision, OldNames.Map } },
         RespectNullableAnnotations = true,
     };
 
@@ -188,11 +188,16 @@ internal static class ReportReader
     };
 
     // A report that is made in code has the current revision, but a file has only the one that it states.
-    private static void DefaultToNoRevision(JsonTypeInfo type)
+    private static void ReadRevision(JsonTypeInfo type)
     {
         if (type.Type == typeof(RunReport))
         {
-            var setRevision = type.Properties.Single(property => property.Name == "revision").Set!;
+            var revision = type.Properties.Single(property => property.Name == "revision");
+            var setRevision = revision.Set!;
+            revision.Set = (report, number) => setRevision(report, number is <= RunReport.CurrentRevision
+                ? number
+                : throw new InvalidDataException(
+                    $"The report has revision {number}, and this version reads up to {RunReport.CurrentRevision}: update Orca."));
             type.OnDeserializing = report => setRevision(report, 0);
         }
     }
@@ -220,6 +225,11 @@ internal static class ReportReader
             // The schema comes first in the file, so reading ends before it reaches fields of another format.
             type.Properties.Single(property => property.Name == "schema").Set = static (_, schema) =>
             {
+                if (StoredExperiment.HasSchema(schema as string))
+                {
+                    throw new InvalidDataException($"The file isn't the report of one run. {StoredExperiment.Advice}");
+                }
+
                 if (schema is not RunReport.CurrentSchema)
                 {
                     throw new InvalidDataException($"The report has schema '{schema}', and this version reads '{RunReport.CurrentSchema}': update Orca.");
