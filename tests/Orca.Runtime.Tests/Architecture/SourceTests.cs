@@ -39,7 +39,6 @@ public sealed partial class SourceTests
     public void Namespaces_InLibraries_MatchTheFolders() =>
         Faults.None(
             from file in Files("src")
-            where !file.Contains("/Compatibility/", StringComparison.Ordinal) // These keep the namespaces of Orca 1.0.
             let expected = NamespaceOf(file)
             let actual = Namespaces().Matches(Text(file)).Select(match => match.Groups["name"].Value).ToArray()
             where !IsForOneFile(file) && !IsForOtherType(file) && (actual.Length != 1 || actual[0] != expected)

@@ -106,8 +106,8 @@ internal static class RunDecisions
     }
 
     // A swarm that has enough drones, but of another protocol, won't get more by itself.
-    private static bool LacksOnlyMismatched(RunStatus run) => run.Place is { CanBeServed: false } place
-        && run.Mismatched.Count >= place.Lacking && run.WaitedForQuorum >= RunTimings.MismatchWait;
+    private static bool LacksOnlyMismatched(RunStatus run) =>
+        run.Place is { LacksOnlyMismatched: true } && run.WaitedForQuorum >= RunTimings.MismatchWait;
 
     // Other runs aren't to blame if their drones wouldn't be enough either.
     private static string DescribeBusy(RunStatus run) => run is { Busy.Count: > 0, Place: { CanBeServed: false } place }
