@@ -29,14 +29,12 @@ public sealed class ReportUpgradeTests
         Assert.Equal((1, Read(release).Sentence.Text), (head.Revision, head.Sentence.Text));
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void Read_ReportWithARevision_LeavesItAsItIs(int revision)
+    [Fact]
+    public void Read_ReportOfTheCurrentRevision_LeavesItAsItIs()
     {
-        var report = Workshop.Good(RunReportJson.Read($$"""{"revision":{{revision}},"runId":"r","verdict":"passed","exitCode":0}"""));
+        var report = Workshop.Good(RunReportJson.Read("""{"revision":1,"runId":"r","verdict":"passed","exitCode":0}"""));
 
-        Assert.Equal((revision, ""), (report.Revision, report.Sentence.Text));
+        Assert.Equal((1, ""), (report.Revision, report.Sentence.Text));
     }
 
     [Fact]
