@@ -5,6 +5,7 @@ using Orca.Isolation;
 using Orca.Packages;
 using Orca.Plans.Schedule;
 using Orca.Runs.Workers.Child;
+using Orca.Swarm;
 using Orca.TestKit;
 
 namespace Orca.Tests.Runs.Workers.Child;
@@ -37,7 +38,7 @@ public sealed class ChildSessionTests
             RunId = "run-1",
             Drone = "drone",
             Life = "life",
-            Spec = Orca.Swarm.EncodedSpec.Of(new(Workshop.Good(Orca.Plans.PlanFile.ReadAnnounced(Plan)))),
+            Spec = EncodedSpec.Of(new(Workshop.Good(Orca.Plans.PlanFile.ReadAnnounced(Plan)))),
             Lock = PackageLockJson.Write(pinned),
             CacheFolder = shop.Cache,
             TestFolder = folder.Folder,
@@ -45,7 +46,7 @@ public sealed class ChildSessionTests
             Targets = [],
             LogLevel = LogLevel.None,
         });
-        Request(FrameKind.SetUp, new PlaceBody { Request = 2, Index = 0, Count = 1, Provisional = share });
+        Request(FrameKind.SetUp, new PlaceBody { Request = 2, Index = 0, Count = 1, Provisional = share, SwarmSetUp = SwarmSetUp.None });
 
         fromChild.Dispose();
         toChild.Write(FrameCodec.EncodeJson(FrameKind.Start, share).Span);
