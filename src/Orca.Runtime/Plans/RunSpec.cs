@@ -53,5 +53,5 @@ internal sealed record RunSpec(RunPlan Plan)
 internal sealed record RequestSet(byte[] Json, bool HasLogin, ImmutableArray<string> Secrets)
 {
     /// <summary>The most bytes of <see cref="Json"/>. In Base64, they are about as long as the longest plan.</summary>
-    public const int MaxLength = 3 << 20;
+    public const int MaxLength = 3_100_000;
 }
