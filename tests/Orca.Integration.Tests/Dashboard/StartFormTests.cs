@@ -80,7 +80,7 @@ public sealed class StartFormTests(Chromium browser) : DashboardSetting, IClassF
             await page.ClickAsync("#start .primary");
 
             // A finished run's page has the button before it has its script.
-            await page.WaitForURLAsync(url => url != before);
+            await Expect(page).Not.ToHaveURLAsync(before);
             await page.ClickAsync("text=Run again");
             await Expect(page.Locator("#start-package")).ToHaveValueAsync(Target + path);
             await Expect(page.Locator("#start-lacks")).ToBeHiddenAsync();
@@ -129,7 +129,7 @@ public sealed class StartFormTests(Chromium browser) : DashboardSetting, IClassF
         await Expect(page.Locator("#preview code")).ToContainTextAsync("password=***");
         var first = page.Url;
         await page.ClickAsync("#start .primary");
-        await page.WaitForURLAsync(address => address != first);
+        await Expect(page).Not.ToHaveURLAsync(first);
         await Expect(page.Locator("text=Run again")).ToBeVisibleAsync();
 
         string[] sent = ["GET /milk/first-secret 200", "GET /milk/second-secret 200"];
