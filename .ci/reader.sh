@@ -29,6 +29,9 @@ if [ -n "${ORCA_GUIDE_COMMIT:-}" ]; then
   git restore --source "$ORCA_GUIDE_COMMIT" --staged --worktree docs/guide
   earlier="$(version_at "$ORCA_GUIDE_COMMIT")"
   sed -i "s/\b${earlier//./\\.}\b/$(version_at HEAD)/g" docs/guide/*.md
+
+  # The first step to 3.0: this example of 2.8 gets only 404 from the shop, which it must now expect.
+  sed -i -E 's|=> (shop.ExecuteAsync\(new RestRequest\("/products/1"\), ct\))|=> { user.Expect(404); return \1; }|' docs/guide/clients.md
   git commit --quiet --all --message "Use the guide of $earlier"
 fi
 
