@@ -34,6 +34,12 @@ internal sealed record DroneHealth
     /// <summary>Gets how long work items waited for a thread, in nanoseconds, measured every 20 ms.</summary>
     public required Histogram SchedulingDelay { get; init; }
 
+    /// <summary>Gets the longest such wait while the first users started, which they do before the load.</summary>
+    public TimeSpan DelayBeforeLoad { get; init; }
+
+    /// <summary>Gets whether the process is a host's, whose CPU time can also be that of the target.</summary>
+    public bool SharesProcess { get; init; }
+
     /// <summary>Gets for how long threads that run users were blocked, measured every 20 ms.</summary>
     public TimeSpan Blocked { get; init; }
 

@@ -7,9 +7,6 @@ internal sealed class DroneHealthProbe
 {
     public static readonly TimeSpan Period = TimeSpan.FromMilliseconds(20);
 
-    private const double SaturatedShare = 0.9;
-
-    private static readonly TimeSpan SaturatedFor = TimeSpan.FromMilliseconds(200);
     private static readonly double Quota = ControlGroup.ReadOwn().Processors ?? 0;
 
     private readonly TimeProvider _clock;
@@ -24,7 +21,6 @@ internal sealed class DroneHealthProbe
     private readonly (TimeSpan Busy, TimeSpan Total) _machine;
     private readonly TimeSpan _gcPause;
     private (TimeSpan Busy, TimeSpan Total) _lastMachine;
-    private (long At, TimeSpan Used) _lastUsage;
     private long _due;
 
     /// <summary>Starts measuring; all figures count from now.</summary>
@@ -32,27 +28,24 @@ internal sealed class DroneHealthProbe
     /// <param name="clock">The clock.</param>
     /// <param name="queue">Runs a work item where the users run.</param>
     /// <param name="countOccupied">Counts the occupied threads that other users would have to wait for.</param>
-    /// <param name="congestion">The clock to run while the drone is congested.</param>
-    public DroneHealthProbe(
-        int precision,
-        TimeProvider clock,
-        Action<IThreadPoolWorkItem> queue,
-        Func<int>? countOccupied = null,
-        CongestionClock? congestion = null)
+    public DroneHealthProbe(int precision, TimeProvider clock, Action<IThreadPoolWorkItem> queue, Func<int>? countOccupied = null)
     {
         (_clock, _countOccupied) = (clock, countOccupied);
         _blocked = new(Environment.ProcessorCount, clock, () => Environment.CpuUsage.TotalTime);
         _suspension = new(clock, () => Environment.CpuUsage.TotalTime);
         _delays = new(precision);
-        _probe = new(_delays, Period, clock, queue) { Congestion = congestion };
-        congestion?.IsSaturated = false;
+        _probe = new(_delays, Period, clock, queue);
         (_processor, _gcPause, _machine) = (Environment.CpuUsage.TotalTime, GC.GetTotalPauseDuration(), ReadMachine());
         _due = _started = clock.GetTimestamp();
-        _lastUsage = (_started, _processor);
     }
 
-    /// <summary>Gets whether saturated CPUs count as congestion. In a host's process, the target itself can saturate them.</summary>
-    public bool CountsSaturation { get; init; }
+    /// <inheritdoc cref="DroneHealth.SharesProcess"/>
+    public bool SharesProcess { get; init; }
+
+    /// <inheritdoc cref="DroneHealth.DelayBeforeLoad"/>
+    public TimeSpan DelayBeforeLoad { get; init; }
+
+    public TimeSpan LongestDelay => TimeSpan.FromTicks(_delays.Max / TimeSpan.NanosecondsPerTick);
 
     /// <summary>Queues one probe in each period, and returns the timestamp by which to call again.</summary>
     /// <remarks>Any call in the first half of a period will do, so the probe seldom has to wake a thread of its own.</remarks>
@@ -63,7 +56,6 @@ internal sealed class DroneHealthProbe
         {
             _blocked.Probe(now, _countOccupied?.Invoke() ?? 0);
             _suspension.Probe(now);
-            ProbeSaturation(now);
             _probe.Queue(due: _due + (period / 2));
             _due += period * (1 + ((now - _due) / period));
         }
@@ -90,22 +82,9 @@ internal sealed class DroneHealthProbe
             SchedulingDelay = delays,
             Blocked = _blocked.Count * Period,
             Suspended = _suspension.Total,
+            SharesProcess = SharesProcess,
+            DelayBeforeLoad = DelayBeforeLoad,
         };
-    }
-
-    // Threads that share a CPU slow each other down, while a probe still gets its turn quickly.
-    private void ProbeSaturation(long now)
-    {
-        var elapsed = _clock.GetElapsedTime(_lastUsage.At, now);
-        if (!CountsSaturation || elapsed < SaturatedFor)
-        {
-            return;
-        }
-
-        var used = Environment.CpuUsage.TotalTime;
-        var allowed = Quota > 0 ? Math.Min(Quota, Environment.ProcessorCount) : Environment.ProcessorCount;
-        _probe.Congestion?.IsSaturated = used - _lastUsage.Used >= SaturatedShare * allowed * elapsed;
-        _lastUsage = (now, used);
     }
 
     /// <summary>Returns the machine's processor time since it started; zero on systems other than Linux, which have no file for it.</summary>

@@ -107,26 +107,11 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
     /// <summary>Where a request went before the first one to the target, or null.</summary>
     public string? OtherHost;
 
-    /// <summary>The part of each finished iteration's active time.</summary>
-    public DelayMeasurement? Congested;
-
-    /// <summary>The active times of the iterations that timed out while the drone was congested for most of that time.</summary>
-    public DelayMeasurement? CongestedTimeouts;
-
-    /// <summary>The active time of all iterations, also of interrupted ones. That of a user counts within its measured time.</summary>
-    public long ActiveTicks;
-
-    /// <summary>The iterations that have a part in that.</summary>
-    public long Actives;
-
-    /// <summary>The part of <see cref="ActiveTicks"/> in which the drone was congested.</summary>
-    public long CongestedTicks;
-
-    /// <summary>The part of that which the iterations would otherwise have waited for their pace.</summary>
-    public long PacedTicks;
-
     /// <summary>The calls of <c>PaceAsync</c>, also those that came too late to wait.</summary>
     public long Paces;
+
+    /// <summary>The sum of their periods.</summary>
+    public long PacedTicks;
 
     /// <summary>The time for which the users of <c>users</c> stages waited for a thread: at first, and after think time or pace.</summary>
     public long QueuedTicks;
@@ -175,16 +160,11 @@ internal class ScenarioMeasurement(int precision) : IMeasured<ScenarioMeasuremen
         .Parts(73, static set => set.NamesInCode, inSeries: false)
         .Count(80, static set => ref set.DisposalTicks, SnapshotReader.MostTicks)
         .Parts(81, static set => set.Polls, inSeries: false)
-        .Part(82, static set => ref set.Congested)
-        .Count(83, static set => ref set.ActiveTicks, SnapshotReader.MostTicks)
-        .Count(84, static set => ref set.CongestedTicks, SnapshotReader.MostTicks)
         .Count(85, static set => ref set.QueuedTicks, SnapshotReader.MostTicks)
         .Count(86, static set => ref set.NeverBegan)
         .Count(87, static set => ref set.PacedTicks, SnapshotReader.MostTicks)
         .Count(88, static set => ref set.Paces)
-        .Count(89, static set => ref set.Actives)
         .Parts(90, static set => set.OtherClients, inSeries: false)
-        .Part(91, static set => ref set.CongestedTimeouts)
         .Count(92, static set => ref set.FailedLate)
         .Count(93, static set => ref set.Survived)
         .Count(94, static set => ref set.Strays)

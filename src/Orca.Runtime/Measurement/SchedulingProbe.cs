@@ -16,9 +16,6 @@ internal sealed class SchedulingProbe(Histogram delays, TimeSpan period, TimePro
     private long _ran = clock.GetTimestamp();
     private int _isQueued;
 
-    /// <summary>Gets the clock that is told of each delay, or null.</summary>
-    public CongestionClock? Congestion { get; init; }
-
     /// <summary>Queues the item that was due at a timestamp, unless it is still waiting from before.</summary>
     public void Queue(long due)
     {
@@ -40,7 +37,6 @@ internal sealed class SchedulingProbe(Histogram delays, TimeSpan period, TimePro
         _ran = clock.GetTimestamp();
         var delay = clock.GetElapsedTime(_since, _ran);
         delays.Record((long)delay.TotalNanoseconds);
-        Congestion?.Probed(_ran, _ran - _since, nextBy: _ran + (long)(1.5 * period.TotalSeconds * clock.TimestampFrequency));
 
         // Items that would have been queued meanwhile would have waited too.
         for (var records = 1; (delay -= period) >= period && records < MaxRecords; records++)

@@ -192,10 +192,10 @@ public sealed record ValidityLimits
     /// <summary>Gets the highest allowed share of dropped or missed arrivals, 0 to 1. Default: 0.01.</summary>
     public double NotStarted { get; init; } = 0.01;
 
-    /// <summary>Gets the p99 of lateness and scheduling delay that is always allowed. Default: 2 ms.</summary>
+    /// <summary>Gets the own delay up to which a drone isn't busy. Default: 2 ms.</summary>
     public TimeSpan Lateness { get; init; } = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>Gets the p99 of lateness and scheduling delay that is always allowed, as a share of the p99 of service time. Default: 0.1.</summary>
+    /// <summary>Gets the own delay up to which a drone isn't busy, as a share of the time that is judged. Default: 0.1.</summary>
     public double LatenessOfService { get; init; } = 0.1;
 
     /// <summary>Gets the lowest allowed share of planned arrivals or user time that the drones deliver. Default: 0.99.</summary>

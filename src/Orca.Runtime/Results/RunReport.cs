@@ -54,6 +54,9 @@ public sealed record RunReport
     /// <summary>Gets all reasons for the verdict, the decisive ones first; empty if the run passed.</summary>
     public ImmutableArray<VerdictReason> Reasons { get; init; } = [];
 
+    /// <summary>Gets the facts from which the verdict follows, unless the run was aborted; <see langword="null"/> before 3.0.</summary>
+    public VerdictFacts? Facts { get; init; }
+
     /// <summary>Gets the findings that didn't change the verdict, with their codes: the warnings, and then the notes.</summary>
     public ImmutableArray<VerdictReason> Remarks { get; init; } = [];
 

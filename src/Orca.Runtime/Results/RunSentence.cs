@@ -12,7 +12,7 @@ public sealed record RunSentence(string Text)
     /// <summary>Gets what to do next, or <see langword="null"/>.</summary>
     public string? Advice { get; init; }
 
-    /// <summary>Gets the code of the finding that the sentence begins with, or <c>passed</c>. Reports before 2.3 have none.</summary>
+    /// <summary>Gets the code of the finding that the sentence is about, or <c>passed</c>. Reports before 2.3 have none.</summary>
     public string? Code { get; init; }
 
     /// <summary>Gets the kind of advice, or <see langword="null"/>.</summary>

@@ -53,6 +53,15 @@ public sealed record ThresholdResult
     /// <summary>Gets whether the value is that of an endpoint, and not of the step with the same name. Not stored.</summary>
     internal bool IsOfEndpoint { get; init; }
 
+    /// <summary>Gets whether an <see cref="Unknown"/> percentile is too long whatever the missing times were. Not stored.</summary>
+    internal bool IsBrokenAnyway { get; init; }
+
+    /// <summary>Gets from how many times the value comes, or 0 for other statistics. Not stored.</summary>
+    internal long Times { get; init; }
+
+    /// <summary>Gets how many more of those are over the limit than the statistic allows, or null. Not stored.</summary>
+    internal long? Excess { get; init; }
+
     /// <summary>Gets the reason of a threshold with a value without its subject, such as <c>was 3 s.</c> Not stored.</summary>
     internal string? Predicate { get; init; }
 

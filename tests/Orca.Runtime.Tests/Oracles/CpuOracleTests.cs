@@ -106,36 +106,6 @@ public sealed class CpuOracleTests
     }
 
     [Theory]
-    [InlineData(Pacing.Rate, 0.98, 60)]
-    [InlineData(Pacing.Think, 0.7, 70)]
-    public void Rate_MoreThanThePlanAsks_FailsAlsoOnABusyDrone(Pacing pacing, double demand, int rate)
-    {
-        Limit[] limits = [new("work", null, "rate", $">= {rate}/s")];
-
-        Assert.Equal(Verdict.Failed, new CpuRun(new(pacing, demand) { InRequest = 1, Limits = limits }).Report.Verdict);
-    }
-
-    [Theory]
-    [InlineData(Pacing.Iterations, 0.1, null, "count", "> 300")]
-    [InlineData(Pacing.Iterations, 1, null, "count", "> 300")]
-    [InlineData(Pacing.Iterations, 1, null, "count", ">= 1000000")]
-    [InlineData(Pacing.Iterations, 0.1, null, "ok.count", ">= 300")]
-    [InlineData(Pacing.Iterations, 1, "call", "ok.count", ">= 300")]
-    [InlineData(Pacing.Rate, 1.1, null, "count", "> 550")]
-    [InlineData(Pacing.Rate, 1.1, "GET /item", "ok.count", ">= 550")]
-    public void Count_TooLowThoughAllPlannedWorkWasDone_FailsAlsoOnABusyDrone(
-        Pacing pacing, double demand, string? subject, string statistic, string condition)
-    {
-        Limit[] limits = [new("work", subject, statistic, condition)];
-        CpuCase busy = new(pacing, demand) { InRequest = 1, WarmUp = 0, Seconds = 10, Rejecting = 0.1, Limits = limits };
-
-        var report = new CpuRun(busy).Report;
-
-        Assert.Equal(pacing == Pacing.Rate ? 550 : 300, report.Totals.Finished);
-        Assert.Equal((Verdict.Failed, false), (report.Verdict, report.Thresholds[0].Undecided));
-    }
-
-    [Theory]
     [InlineData(Pacing.Iterations, 4, 30, 30, "count", ">= 300")]
     [InlineData(Pacing.Iterations, 10, 30, 1, "ok.count", ">= 300")]
     [InlineData(Pacing.Rate, 10, 0.2, 30, "count", ">= 550")]
@@ -149,16 +119,6 @@ public sealed class CpuOracleTests
         var report = new CpuRun(busy with { Limits = limits }).Report;
 
         Assert.Equal((Verdict.Invalid, true), (report.Verdict, report.Thresholds[0].Undecided));
-    }
-
-    [Fact]
-    public void Count_OfAStepThatIterationsMayRepeatForATime_IsUndecidedOnABusyDrone()
-    {
-        Limit[] limits = [new("work", "call", "count", ">= 301")];
-
-        var report = new CpuRun(new(Pacing.Iterations, Demand: 0.1) { InRequest = 1, WarmUp = 0, Limits = limits }).Report;
-
-        Assert.Equal((300, Verdict.Invalid), (report.Totals.Finished, report.Verdict));
     }
 
     [Theory]
@@ -202,10 +162,9 @@ public sealed class CpuOracleTests
     [Theory]
     [InlineData(null, "errors", "< 1", Verdict.Invalid)]
     [InlineData(null, "http.errors", "< 1", Verdict.Invalid)]
-    [InlineData(null, "rate", ">= 100/s", Verdict.Failed)]
-    [InlineData(null, "ok.count", ">= 1000", Verdict.Failed)]
+    [InlineData(null, "ok.count", ">= 1000", Verdict.Invalid)]
     [InlineData("misspelled", "ok.p95", "< 5s", Verdict.Failed)]
-    public void Stall_MakesAFewRequestsTimeOut_ExcusesOnlyThose(string? subject, string statistic, string condition, Verdict verdict)
+    public void Stall_MakesAFewRequestsTimeOut_HidesNoMistake(string? subject, string statistic, string condition, Verdict verdict)
     {
         Limit[] limits = [new("work", subject, statistic, condition)];
 
@@ -216,23 +175,13 @@ public sealed class CpuOracleTests
     }
 
     [Fact]
-    public void Target_FreezesLongAfterTheUsersBeganAtOnce_Fails()
+    public void Target_FreezesAfterTheUsersBeganAtOnceInTheWarmUp_Fails()
     {
-        CpuCase frozen = new(Pacing.Think, Demand: 0.5) { InRequest = 1, WarmUp = 0, Timeout = 1.5, FreezesAt = 15 };
+        CpuCase frozen = new(Pacing.Think, Demand: 0.5) { InRequest = 1, WarmUp = 4, Timeout = 1.5, FreezesAt = 15 };
 
         var report = new CpuRun(frozen).Report;
 
         Assert.Equal(Verdict.Failed, report.Verdict);
-    }
-
-    [Fact]
-    public void Threshold_OnATimeShorterThanTheDronesDelay_NamesNoLongerDelay()
-    {
-        Limit[] limits = [new("work", null, "ok.active.p50", "< 1ms")];
-
-        var result = new CpuRun(new(Pacing.Think, Demand: 0.7) { WarmUp = 0, Rejecting = 0.9, Limits = limits }).Report.Thresholds[0];
-
-        Assert.Matches(@"^It was (\S+ m?s), but up to \1 of that", result.Reason);
     }
 
     [Fact]
@@ -254,12 +203,18 @@ public sealed class CpuOracleTests
         Assert.Equal((Verdict.Passed, "generator-paced"), (report.Verdict, report.Sentence.Code));
     }
 
-    [Fact]
-    public void Target_FarSlowerThanTheWaitsOfABusyDrone_Fails()
+    [Theory]
+    [InlineData(0.8, Verdict.Failed, "work http.p95 was 2")]
+    [InlineData(0.98, Verdict.Invalid, "'work http.p95 < 300ms' is undecided: it was 2")]
+    public void Target_FarSlowerThanTheWaitsOfADrone_BeginsTheSentenceAndFailsUnlessThatWasSaturated(
+        double demand, Verdict verdict, string start)
     {
-        CpuCase busy = new(Pacing.Rate, Demand: 0.98) { Latency = 2, InRequest = 1, Limits = [new("work", null, "http.p95", "< 300ms")] };
+        CpuCase busy = new(Pacing.Rate, demand) { Latency = 2, InRequest = 1, Limits = [new("work", null, "http.p95", "< 300ms")] };
 
-        Assert.Equal(Verdict.Failed, new CpuRun(busy).Report.Verdict);
+        var report = new CpuRun(busy).Report;
+
+        Assert.Equal(verdict, report.Verdict);
+        Assert.StartsWith(start, report.Sentence.Text);
     }
 
     [Fact]
@@ -282,6 +237,9 @@ public sealed class CpuOracleTests
         // Users that begin at once can break a limit by waiting for each other, and with a pace they stay together.
         var hasWaves = drawn.WarmUp == 0 || (drawn.Pacing is Pacing.Pace or Pacing.PaceInCode && report.Thresholds.Any(one => !one.Passed));
 
+        // Such a wave can also last for more than a tenth of a slow response.
+        var mayHideTarget = drawn.Pacing != Pacing.Rate && (drawn.WarmUp == 0 || drawn.Pacing != Pacing.Think);
+
         // A short grace period can end during think time. The plan is then the cause.
         var cutsThinking = drawn.Grace < 3 && report.Reasons is [{ AdviceCode: "raise-grace" }, ..];
         var namesCause = cutsThinking || report.Reasons is [{ Cause: InvalidCause.Generator }, ..];
@@ -292,13 +250,13 @@ public sealed class CpuOracleTests
         (bool Holds, string Fault)[] laws =
         [
             (isTooSlow || report.Verdict != Verdict.Failed, "A healthy target fails"),
-            (report.Verdict != Verdict.Passed || run.LoggedRate >= 0.85 * due, "A run passes without its load"),
+            (report.Verdict != Verdict.Passed || run.LoggedRate >= 0.95 * due, "A run passes without its load"),
             (report.Verdict != Verdict.Invalid || namesCause, "The generator isn't named"),
             (!isTooSlow || report.Verdict != Verdict.Passed, "A slow target passes"),
-            (!isTooSlow || !showsTarget || report.Verdict == Verdict.Failed, "A slow target is excused, though the drones had CPU time"),
+            (!isTooSlow || !showsTarget || mayHideTarget || report.Verdict == Verdict.Failed, "A slow target is in doubt without cause"),
             (!mustPass || report.Verdict == Verdict.Passed, "A run with CPU time to spare doesn't pass"),
         ];
         var details = $"{run.LoggedRate:0}/s of {due:0}/s, {drawn.Limits.FirstOrDefault()}. {report.Sentence}";
-        return laws.Where(law => !law.Holds).Select(law => new Violation(26, law.Fault, details));
+        return laws.Where(law => !law.Holds).Select(law => new Violation(26, law.Fault, details)).Concat(VerdictScript.Check(report));
     }
 }

@@ -12,15 +12,16 @@ public sealed class HostsExampleTests
     private static readonly Limit Time = new("shop", null, "p95", "< 200ms");
 
     [Theory]
-    [InlineData(nameof(Trouble.Refused), Verdict.Invalid, "check-drone-network", "All 40 failures were on drone d2, which never connected")]
+    [InlineData(nameof(Trouble.Refused), Verdict.Invalid, "check-drone-network",
+        "'shop errors < 1%' is undecided: it was 33.3%. All 40 failures were on drone d2, which never connected")]
     [InlineData(nameof(Trouble.Firewall), Verdict.Invalid, "check-drone-network",
-        "All 40 failures were on drone d2, which never connected")]
+        "'shop errors < 1%' is undecided: it was 33.3%. All 40 failures were on drone d2, which never connected")]
     [InlineData(nameof(Trouble.FailingReplica), Verdict.Failed, "check-drone",
         "All 40 failures of GET /home were on drone d2. The other 2 drones had none. GET /home returned 500")]
     [InlineData(nameof(Trouble.HangingReplica), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
     [InlineData(nameof(Trouble.Narrow), Verdict.Failed, "check-drone-link", "All 40 slow requests to GET /home were on drone d2")]
     [InlineData(nameof(Trouble.CutOff), Verdict.Invalid, "check-lost-drone",
-        "Orca lost drone d2 after 2s. The failures there from then on may be those of its network, so they don't count against the target.")]
+        "'shop errors < 1%' is undecided: it was 16.7%. Orca lost drone d2 after 2s. The failures there from then on may be those of its")]
     [InlineData(nameof(Trouble.Stopped), Verdict.Passed, null, "The threshold 'shop errors < 1%' passed at 12/s")]
     public void Sentence_OneOfThreeDronesHasTrouble_NamesIt(string trouble, Verdict verdict, string? advice, string start)
     {
@@ -51,15 +52,13 @@ public sealed class HostsExampleTests
     }
 
     [Fact]
-    public void Threshold_QuickFailuresOfADroneHideASlowTarget_Fails()
+    public void Threshold_QuickFailuresOfADroneHideASlowTarget_DoesNotPass()
     {
         var shop = Shop(Near, Near, new(0.001, Trouble.Refused)).With(script => script with { Load = [Load.Users(3).For(seconds: 10)] });
 
         var report = Run(shop with { Target = new() { Latency = 3 }, Limits = [Time] });
 
-        Assert.Equal(Verdict.Failed, report.Verdict);
-        Assert.Equal(3_000, Assert.Single(report.Thresholds).Value!.Value, tolerance: 30);
-        Assert.Contains("That is without the quick failures of drone d2.", $"{report.Sentence}");
+        Assert.Equal((Verdict.Invalid, "drone-unreachable"), (report.Verdict, report.Sentence.Code));
     }
 
     [Fact]

@@ -14,6 +14,8 @@ internal sealed partial class Laws
 
     private List<Trip> TroubledTrips => run.Networks[Troubled].Log;
 
+    private double PlannedUserTime => ((UsersStage)script.Load[0]).To * script.End;
+
     private List<Trip> OtherTrips => [.. run.Networks.Where((_, drone) => drone != Troubled).SelectMany(network => network.Log)];
 
     /// <summary>Gets whether the target and the drones without trouble keep every threshold.</summary>
@@ -33,6 +35,8 @@ internal sealed partial class Laws
             return _violations;
         }
 
+        NoRunPassesWithoutItsLoad();
+        NoSlowTargetPasses();
         if (_case.HasHardTroubles)
         {
             return CheckTroubles();
@@ -51,6 +55,23 @@ internal sealed partial class Laws
         DronesThatGaveUpPassNoRun();
         return _violations;
     }
+
+    private void NoRunPassesWithoutItsLoad()
+    {
+        var served = run.Target.Log.Count(line => line.Path == "/home");
+        var (done, planned) = script.Load[0] is RateStage rate
+            ? (served, (double)rate.To * script.End)
+            : (run.Visits.Sum(visit => Math.Max(0, Math.Min(visit.Ended, script.End) - Math.Max(0, visit.Began))), PlannedUserTime);
+
+        // A threshold that allows errors also allows the requests that a broken replica gets instead of the target.
+        var mayMissTarget = _case.Limits.Any(limit => limit.Condition == "< 60%");
+        Expect(report.Verdict != Verdict.Passed || mayMissTarget || done >= 0.95 * planned,
+            18, "A run passes without its load", $"{done} of {planned}. {Sentence}");
+    }
+
+    private void NoSlowTargetPasses() => Expect(
+        report.Verdict != Verdict.Passed || _case.Target.Latency < 1.5 || _case.Limits.All(limit => limit.Place is null),
+        19, "A slow target passes", Sentence);
 
     private void DroneThatFailsIsNamed()
     {
@@ -107,9 +128,9 @@ internal sealed partial class Laws
         Expect(!hasFailed || report.Verdict == Verdict.Failed, 16, "Failures of the target or of a replica don't fail the run", Sentence);
 
         var isTooSlow = _case.Target.Latency > 1.5 && _case.Limits.Any(limit => limit.Place is not null);
-        Expect(!isTooSlow || Trouble is Trouble.CutOff or Trouble.Late or Trouble.Stopped || !RanToItsEnd
-            || _case.DronesGiveUpAt is not null || report.Verdict == Verdict.Failed,
-            16, "A drone's trouble excuses a slow target", Sentence);
+        var isInDoubt = Trouble is Trouble.CutOff or Trouble.Refused or Trouble.Firewall or Trouble.Late || _case.DronesGiveUpAt is not null;
+        Expect(!isTooSlow || !RanToItsEnd || report.Verdict == Verdict.Failed || (isInDoubt && report.Verdict == Verdict.Invalid),
+            16, "A drone's trouble hides a slow target", Sentence);
     }
 
     private void NoDroneIsBlamedWithoutCause()
@@ -176,7 +197,7 @@ internal sealed partial class Laws
         var load = report.Completeness.Scenarios[0];
         var (counted, planned) = script.Load[0] is RateStage rate
             ? (load.ArrivalsPlanned, (double)rate.To * script.End)
-            : (load.UserTimePlanned.TotalSeconds, ((UsersStage)script.Load[0]).To * script.End);
+            : (load.UserTimePlanned.TotalSeconds, PlannedUserTime);
         Expect(IsNear(counted, planned, 0), 18, "Only a part of the plan counts as planned", $"{counted} of {planned}.");
     }
 

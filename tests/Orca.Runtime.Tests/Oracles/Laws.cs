@@ -211,7 +211,10 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
         var isSaid = Has("stuck-users");
         Expect(!isSaid || !IsAlone || !IsTargetHealthy || _case.Target.Latency > 0.5
             || _case.Timeout < 1, 3, "Users of a healthy target are stuck", Sentence);
-        if (!IsAlone || !RanToItsEnd || _case.Limits.Any(limit => limit.Statistic == "stuck"))
+
+        // A request that ends as the test expects is progress, also by a timeout.
+        var allowsSilence = _case.Limits.Any(limit => limit.Statistic == "stuck") || script.AllActs.Any(act => act is Allow);
+        if (!IsAlone || !RanToItsEnd || allowsSilence)
         {
             return;
         }

@@ -252,7 +252,7 @@ internal sealed class OracleRun
     {
         plan = Placement.Apply(plan, Placement.Choose(plan, new string?[Case.Drones], hasUniqueRows: true));
         var recorder = new Recorder(plan.Precision, [.. plan.Scenarios.Select(one => one.Name)], Mask is null ? null : Mask.Hide);
-        var probeDelay = Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.NoCpu, HasCongestionClock: true } full ? full.Delay : 0;
+        var probeDelay = Case.Links.ElementAtOrDefault(rank) is { Trouble: Trouble.NoCpu } full ? full.Delay : 0;
         var dispatcher = new DrivenDispatcher(_time) { HasOneThread = true, ProbeDelay = TimeSpan.FromSeconds(probeDelay) };
         Cpus.AddRange(RequestCost is { } cost ? [new(dispatcher, Target, _time, cost) { Blocks = Blocks }] : []);
         var engine = new LoadEngine(new()

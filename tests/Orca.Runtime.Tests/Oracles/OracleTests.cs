@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using Orca.Results;
 using Orca.TestKit;
 
 namespace Orca.Tests.Oracles;
@@ -50,6 +51,20 @@ public sealed class OracleTests
         Assert.Empty(Check(DrawWithoutClient(seed), seed).Concat(Check(Draw(seed), seed)));
 
     [Fact]
+    public void Script_ForSomeSeeds_PredictsEachKindOfVerdict()
+    {
+        if (!VerdictScript.CanRun)
+        {
+            Prerequisite.Missing("Node.js isn't installed, so the oracle doesn't check its verdicts against verdict.mjs.");
+        }
+
+        var reports = Enumerable.Range(1, 60).Select(seed => new OracleRun(Draw(seed)).Run()).ToList();
+
+        Assert.Equal(reports.Select(report => report.Verdict), reports.Select(VerdictScript.Predict));
+        Assert.Empty(((Verdict[])[Verdict.Passed, Verdict.Failed, Verdict.Invalid]).Except(reports.Select(report => report.Verdict)));
+    }
+
+    [Fact]
     public void Switches_OfEachLaw_MatchOnePlaceInTheSource()
     {
         var file = Repository.PathOf("tests", "Orca.Runtime.Tests", "Oracles", "switches.tsv");
@@ -89,6 +104,7 @@ public sealed class OracleTests
         var relate = drawn.Links.IsEmpty ? Relations.All[seed % Relations.All.Length] : Relations.OneTroubleLess;
         var relation = report.StartTime is null ? null : relate(drawn, report);
         violations.AddRange(Relations.OtherClients(drawn, report));
+        violations.AddRange(VerdictScript.Check(report));
         return relation is null ? violations : [.. violations, relation];
     }
 

@@ -27,6 +27,7 @@ internal sealed class SimulatedCpu(DrivenDispatcher dispatcher, HttpMessageHandl
     public DroneHealth Sample(TimeSpan elapsed) => new()
     {
         SchedulingDelay = _probe!.Sample().SchedulingDelay.Since(_idle!),
+        DelayBeforeLoad = _probe.DelayBeforeLoad,
         Processors = 1,
         Elapsed = elapsed,
         Processor = Blocks ? default : _used,

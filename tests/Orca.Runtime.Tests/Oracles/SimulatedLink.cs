@@ -12,9 +12,6 @@ internal sealed record Link(double RoundTrip = 0, Trouble Trouble = Trouble.None
     /// <summary>Gets the run time before which its first connection isn't open.</summary>
     public double ConnectsAt { get; init; } = -1e6;
 
-    /// <summary>Gets whether its congestion clock sees the delay. If not, only the delays of its probe show it.</summary>
-    public bool HasCongestionClock { get; init; } = true;
-
     public string? Location { get; init; }
 
     public bool Connects => Trouble is not (Trouble.Refused or Trouble.Firewall);

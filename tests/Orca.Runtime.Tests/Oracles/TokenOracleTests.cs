@@ -6,7 +6,7 @@ using Orca.Tests.Simulation;
 
 namespace Orca.Tests.Oracles;
 
-/// <summary>A lapsed token never passes, and excuses only its own failures: the verdict against the log of a simulated API.</summary>
+/// <summary>A lapsed token never passes, and puts only refusals in doubt: the verdict against the log of a simulated API.</summary>
 public sealed class TokenOracleTests
 {
     [Fact]
@@ -28,15 +28,17 @@ public sealed class TokenOracleTests
             Throws = throws,
         }.Run();
 
+        Assert.Empty(VerdictScript.Check(report));
         var valid = provider.Served.FindAll(request => request.User is "client" or "ann");
         var lapsed = provider.Served.Count - valid.Count;
         Assert.Equal(lapsed, FigureOf(report, "token-missing", "withoutToken"));
         var refused = FigureOf(report, "token-refused", "refused") + FigureOf(report, "token-revoked", "refused");
         Assert.Equal(valid.Count(request => request.Status == 401), refused);
 
-        // A limit fails if it is broken whatever the lapsed requests would have got. The default of 1% leaves out those that fail.
-        var failed = valid.Count(request => request.Status >= 400);
-        var isBroken = 100 * failed > percent * (statistic is null ? valid : provider.Served).Count;
+        // A limit fails if it is broken without the refusals. The default of 1% leaves those out altogether.
+        var inDoubt = lapsed > 0 ? provider.Served.Count(request => request.Status == 401) : 0;
+        var failed = provider.Served.Count(request => request.Status >= 400) - inDoubt;
+        var isBroken = 100 * failed > percent * (provider.Served.Count - (statistic is null ? inDoubt : 0));
         var otherwise = lapsed > 0 ? Verdict.Invalid : Verdict.Passed;
         var log = string.Join(", ", valid.CountBy(request => request.Status));
         Assert.True(

@@ -12,19 +12,17 @@ public sealed class TroublesExampleTests
     private static readonly Get Home = new("/home", Handling.Ensure);
 
     [Fact]
-    public void Threshold_QuickFailuresHideADroneWithoutPorts_IsUndecided()
+    public void Threshold_QuickFailuresHideADroneWithoutPorts_DoesNotPass()
     {
         var report = Run(Load.Users(3).For(seconds: 10), new("shop", "GET /home", "p95", "< 1500ms"), new(), Near, NoPorts, Refused);
 
         Assert.Equal((Verdict.Invalid, "generator-limit"), (report.Verdict, report.Sentence.Code));
-        Assert.True(report.Thresholds[0].Undecided);
-        Assert.Contains("without the quick failures of drone d2", report.Thresholds[0].Reason, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("", Verdict.Invalid)]
     [InlineData("*", Verdict.Failed)]
-    public void Errors_OfTwoTroubles_AreExcusedTogetherButNotThoseOfTheTarget(string failing, Verdict verdict)
+    public void Errors_OfTwoTroubles_AreInDoubtTogetherButNotThoseOfTheTarget(string failing, Verdict verdict)
     {
         var target = new TargetKind { Failing = failing, FailsEvery = 7 };
 
@@ -36,24 +34,25 @@ public sealed class TroublesExampleTests
     [Fact]
     public void Threshold_TimeoutsInsideASwampedDrone_IsUndecided()
     {
-        var swamped = new Link(0.001, Trouble.NoCpu) { Delay = 6, HasCongestionClock = false };
+        var swamped = new Link(0.001, Trouble.NoCpu) { Delay = 6 };
 
         var report = Run(Load.Rate(8).For(seconds: 10), new("shop", null, "errors", "< 1%"), new(), Near, swamped);
 
-        Assert.Equal((Verdict.Invalid, "drones-late"), (report.Verdict, Assert.Single(report.Reasons).Because));
+        Assert.Equal((Verdict.Invalid, true), (report.Verdict, report.Thresholds[0].Undecided));
+        Assert.All(report.Reasons, reason => Assert.Equal("drones-late", reason.Because));
     }
 
     [Fact]
-    public void Threshold_OfASlowTargetInARunThatEndsBeforeTheSecondTrouble_Fails()
+    public void Threshold_OfASlowTargetInARunThatEndsBeforeTheTrouble_Fails()
     {
         var report = new OracleRun(new([new("shop", [Load.Rate(12).For(seconds: 10)], [Home])], new() { Latency = 1.6 })
         {
             Drones = 3,
-            Links = [Near, Refused, new(0.001, Trouble.Late) { At = 3 }],
-            Limits = [new("shop", null, "errors", "< 1%", Aborts: true), new("shop", "GET /home", "p95", "< 1500ms")],
+            Links = [Near, Near, new(0.001, Trouble.NoFiles) { At = 5 }],
+            Limits = [new("shop", "GET /home", "p95", "< 1500ms", Aborts: true)],
         }).Run();
 
-        Assert.Equal((Verdict.Failed, TimeSpan.FromSeconds(1)), (report.Verdict, report.RunTime));
+        Assert.Equal((Verdict.Failed, TimeSpan.FromSeconds(2)), (report.Verdict, report.RunTime));
     }
 
     [Fact]
@@ -69,13 +68,11 @@ public sealed class TroublesExampleTests
         Assert.Equal((Verdict.Invalid, TimeSpan.FromSeconds(1), true), (report.Verdict, report.RunTime, report.Thresholds[1].Undecided));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void UserTime_OfALateDroneBesideABusyOne_IsMissing(bool hasClock)
+    [Fact]
+    public void UserTime_OfALateDroneBesideABusyOne_IsMissing()
     {
         var late = new Link(0.001, Trouble.Late) { At = 3 };
-        var busy = new Link(0.001, Trouble.NoCpu) { Delay = 1.6, HasCongestionClock = hasClock };
+        var busy = new Link(0.001, Trouble.NoCpu) { Delay = 1.6 };
 
         var report = Run(Load.Users(3).For(seconds: 10), new("shop", null, "errors", "< 1%"), new() { Latency = 0.15 }, Near, late, busy);
 
@@ -105,21 +102,19 @@ public sealed class TroublesExampleTests
         Assert.Equal((Verdict.Invalid, "drone-lost"), (report.Verdict, Assert.Single(report.Reasons).Code));
     }
 
-    // Without a congestion clock, only the longer run has enough samples to show that the drone was behind.
     [Theory]
-    [InlineData(0.4, 10, false, Verdict.Failed)]
-    [InlineData(1.6, 10, false, Verdict.Failed)]
-    [InlineData(0.4, 30, false, Verdict.Invalid)]
-    [InlineData(1.6, 10, true, Verdict.Invalid)]
-    public void Sentence_TooFewUsersThatThinkOnAnOverloadedMachine_BlamesTheTest(double delay, int seconds, bool hasClock, Verdict verdict)
+    [InlineData(0.4, 10)]
+    [InlineData(0.4, 30)]
+    [InlineData(1.6, 10)]
+    public void Sentence_TooFewUsersThatThinkOnAnOverloadedMachine_BlamesTheTest(double delay, int seconds)
     {
         Script shop = new("shop", [Load.Rate(5).For(seconds: seconds)], [Home, new Think(3, 3)]) { MaxUsers = 4 };
-        var busy = new Link(0.001, Trouble.NoCpu) { Delay = delay, HasCongestionClock = hasClock };
+        var busy = new Link(0.001, Trouble.NoCpu) { Delay = delay };
 
         var report = new OracleRun(new([shop], new() { Latency = 0.45 }) { Links = [busy] }).Run();
 
         Assert.StartsWith("The test has too few users for its think time", report.Sentence.Text, StringComparison.Ordinal);
-        Assert.Equal((verdict, "raise-max-users"), (report.Verdict, report.Sentence.AdviceCode));
+        Assert.Equal((Verdict.Invalid, "raise-max-users"), (report.Verdict, report.Sentence.AdviceCode));
     }
 
     private static RunReport Run(LoadStage load, Limit limit, TargetKind target, params Link[] links) =>

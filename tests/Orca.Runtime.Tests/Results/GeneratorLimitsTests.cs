@@ -23,7 +23,8 @@ public sealed class GeneratorLimitsTests
         var report = run.Finish(1);
 
         Assert.Equal(expected, report.Verdict);
-        Assert.Equal("The load generator ran out of local ports, which caused 100 failures.", report.Sentence.Text);
+        var limit = hasThreshold && expected == Verdict.Invalid ? "'pay errors < 50' is undecided: it was 140. " : "";
+        Assert.StartsWith($"{limit}The load generator ran out of local ports, which caused 100 failures.", $"{report.Sentence}");
         Assert.Contains("ip_local_port_range", report.Sentence.Advice, StringComparison.Ordinal);
         Assert.All(report.Thresholds, threshold => Assert.Equal(expected == Verdict.Invalid, threshold.Undecided));
     }

@@ -75,8 +75,8 @@ public sealed class ProcessorLimitTests
     [Theory]
     [InlineData("pay p99 < 50ms", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay rate > 200/s", 100, 0.099, Verdict.Invalid)]
-    [InlineData("pay p99 < 50ms", 400, 0.099, Verdict.Failed)]
-    [InlineData("pay p99 < 50ms", 100, 0.03, Verdict.Failed)]
+    [InlineData("pay p99 < 50ms", 1_000, 0.099, Verdict.Invalid)]
+    [InlineData("pay p99 < 50ms", 1_000, 0.03, Verdict.Failed)]
     public void Finish_ShortRunUsedUpItsQuota_DoesNotBlameTheTargetForThatDelay(string threshold, int time, double used, Verdict verdict)
     {
         var plan = FakeRun.Plan(FakeRun.Closed("pay", 8, 1)) with { Thresholds = [Workshop.Good(ThresholdText.Parse(threshold))] };
@@ -110,12 +110,11 @@ public sealed class ProcessorLimitTests
     [Theory]
     [InlineData(700, 1.0, "Interrupted", Verdict.Invalid)]
     [InlineData(700, 1.0, "503", Verdict.Failed)]
-    [InlineData(700, 0.3, "Interrupted", Verdict.Failed)]
     [InlineData(50, 1.0, "Interrupted", Verdict.Failed)]
-    public void Finish_StuckUsers_AreTheTargetsFaultUnlessTheDroneWasSwamped(int late, double inUse, string outcome, Verdict verdict)
+    public void Finish_StuckUsers_AreTheTargetsFaultUnlessTheDroneWasBusy(int late, double inUse, string outcome, Verdict verdict)
     {
         var scenario = FakeRun.Open("pay", 2_000, 1) with { Http = new() { Connections = ConnectionMode.PerIteration } };
-        var run = new FakeRun(FakeRun.Plan(scenario) with { Target = new("https://shop.test/") });
+        var run = new FakeRun(FakeRun.Plan(scenario) with { Target = new("https://shop.test/"), Grace = TimeSpan.FromSeconds(3) });
         var drone = run.Drones[0].Iterate(2_000, late: late).Requests("buy", 2_000, outcome);
         drone.MachineShare = inUse;
         var stuck = drone[0].Stuck["buy"] = new(run.Started.Plan.Precision) { Canceled = 1_000 };

@@ -8,11 +8,9 @@ public sealed class StallVerdictTests
 {
     [Theory]
     [InlineData(2, 2, 10, 300, Verdict.Invalid)]
-    [InlineData(60, 14, 10, 900, Verdict.Invalid)] // The late starts are too few for the p99.
-    [InlineData(2, 2, 10, 200, Verdict.Failed)] // The users sufficed after this stall.
-    [InlineData(2, 2, 260, 300, Verdict.Failed)] // They wouldn't have sufficed without it.
-    [InlineData(2, 20, 10, 300, Verdict.Failed)] // It explains too few.
-    public void Judge_DroppedAfterAStall_IsInvalidIfTheStallExplainsIt(int seconds, int dropped, double time, double stall, Verdict verdict)
+    [InlineData(60, 14, 10, 900, Verdict.Invalid)] // The late starts are too few for the p99, but the probe shows the stall.
+    [InlineData(2, 2, 4_000, 300, Verdict.Failed)] // The stall was under a tenth of an iteration.
+    public void Judge_DroppedAfterAStall_IsInvalidIfTheDroneWasBusy(int seconds, int dropped, double time, double stall, Verdict verdict)
     {
         var report = Run(seconds, dropped, time, stall);
 
@@ -22,9 +20,9 @@ public sealed class StallVerdictTests
     }
 
     [Theory]
-    [InlineData(300, Verdict.Invalid)]
-    [InlineData(200, Verdict.Failed)]
-    public void Judge_ThresholdsThatTheDropsBreak_AreUndecidedAfterAStall(double stall, Verdict verdict)
+    [InlineData(10, Verdict.Invalid)]
+    [InlineData(4_000, Verdict.Failed)]
+    public void Judge_ThresholdsThatTheDropsBreak_AreUndecidedAfterAStall(double time, Verdict verdict)
     {
         Threshold[] thresholds =
         [
@@ -32,7 +30,7 @@ public sealed class StallVerdictTests
             Thresholds.That("pay count >= 40", new(StatisticKind.Count), ">=", 40),
         ];
 
-        var report = Run(seconds: 2, dropped: 2, time: 10, stall, thresholds);
+        var report = Run(seconds: 2, dropped: 2, time, stall: 300, thresholds);
 
         Assert.Equal(verdict, report.Verdict);
         Assert.All(report.Thresholds, threshold => Assert.Equal(verdict == Verdict.Invalid, threshold.Undecided));
@@ -45,6 +43,11 @@ public sealed class StallVerdictTests
         for (var user = 0; user < 5; user++)
         {
             drone.Iterate(1, time, late: stall - (50 * user));
+        }
+
+        for (var probe = 0; probe < 50 * seconds; probe++)
+        {
+            drone.SchedulingDelay(1, Math.Max(0, stall - (20 * probe)));
         }
 
         drone[0].Dropped = dropped;

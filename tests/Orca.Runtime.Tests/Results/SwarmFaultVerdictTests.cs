@@ -46,7 +46,8 @@ public sealed class SwarmFaultVerdictTests
 
         var report = run.Finish(20, ending => ending with { Outages = [Away("d1", 1, 9), Away("d2", 1, 9)] });
 
-        Assert.Equal((Verdict.Invalid, "Redis was away from 1s to 9s, which may be why 'import' finished 80 of 100 iterations in time."), (report.Verdict, report.Sentence.Text));
+        Assert.Equal((Verdict.Invalid, "'import' finished 80 of 100 iterations in time."), (report.Verdict, report.Sentence.Text));
+        Assert.Equal("Redis was away from 1s to 9s, which may be why.", report.Sentence.Effect);
     }
 
     [Theory]
@@ -111,7 +112,7 @@ public sealed class SwarmFaultVerdictTests
         var report = run.Complete(3);
 
         Assert.All(report.Reasons, reason => Assert.Equal((Verdict.Invalid, "drone-lost"), (reason.Verdict, reason.Because)));
-        Assert.StartsWith("Orca lost drone d1, ", report.Sentence.Text, StringComparison.Ordinal);
+        Assert.Contains("Orca lost drone d1, ", $"{report.Sentence}", StringComparison.Ordinal);
     }
 
     private static RunReport RunOutOfRows(bool isLost, int refused, params Threshold[] thresholds)

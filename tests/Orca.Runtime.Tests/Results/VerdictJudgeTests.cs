@@ -191,7 +191,8 @@ public class VerdictJudgeTests
 
         Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (reason.Verdict, reason.Cause!.Value));
         Assert.Equal(
-            "Machine 'host1' was busy: 97% of its CPU time was in use, 26% of that by Orca. This may be why 200 of 2,000 arrivals (10%) of 'pay' found none of its 100 users free.",
+            "200 of 2,000 arrivals (10%) of 'pay' found none of its 100 users free. Orca may be the cause. "
+                + "Machine 'host1' was busy: 97% of its CPU time was in use, 26% of that by Orca.",
             reason.Text);
         Assert.Equal("Close other programs, or run the drones on other machines.", reason.Advice);
     }
@@ -205,26 +206,29 @@ public class VerdictJudgeTests
 
         Assert.Equal(failed ? Verdict.Failed : Verdict.Invalid, report.Verdict);
         Assert.Equal(!failed, report.Thresholds[0].Undecided);
-        Assert.Equal(failed ? "It was 30 ms." : "It was 30 ms, but up to 15 ms of that was the drones' own delay.", report.Thresholds[0].Reason);
+        Assert.Equal(failed ? "It was 30 ms." : "It was 30 ms, but Orca's own delay reached 15 ms.", report.Thresholds[0].Reason);
     }
 
     [Fact]
     public void Judge_UndecidedAndFailedThresholds_Fails()
     {
-        var report = Arrivals(10, (drone, _) => drone.Iterate(100, milliseconds: 15, late: 15), _p99, _broken with { Text = "pay count > 5000", Value = 5000 }).Finish(10);
+        var misspelled = _p99 with { Text = "pay/misspelled p99 < 20ms", Step = "misspelled" };
+
+        var report = Arrivals(10, (drone, _) => drone.Iterate(100, milliseconds: 15, late: 15), _p99, misspelled).Finish(10);
 
         Assert.Equal([Verdict.Failed, Verdict.Invalid], report.Reasons.Select(reason => reason.Verdict));
         Assert.Equal(Verdict.Failed, report.Verdict);
     }
 
     [Theory]
-    [InlineData(95, true)]
-    [InlineData(120, false)]
-    public void Judge_RateTooLowBecauseOfMissedArrivals_IsUndecided(double limit, bool undecided)
+    [InlineData(10, true)]
+    [InlineData(1, true)]
+    [InlineData(0, false)]
+    public void Judge_RateTooLow_IsUndecidedIfAnyArrivalWasMissed(int missed, bool undecided)
     {
-        var rate = Thresholds.That("pay rate > 95/s", new(StatisticKind.Rate), ">", limit);
+        var rate = Thresholds.That("pay rate > 120/s", new(StatisticKind.Rate), ">", 120);
 
-        var report = Arrivals(2, (drone, _) => Miss(drone.Iterate(90), 10), rate).Finish(2);
+        var report = Arrivals(2, (drone, _) => Miss(drone.Iterate(100 - missed), missed), rate).Finish(2);
 
         Assert.Equal((undecided, false), (report.Thresholds[0].Undecided, report.Thresholds[0].Passed));
         Assert.Equal(undecided ? Verdict.Invalid : Verdict.Failed, report.Verdict);
@@ -248,9 +252,9 @@ public class VerdictJudgeTests
     [InlineData(10, 400, Verdict.Invalid)]
     [InlineData(10, 1000, Verdict.Passed)]
     [InlineData(11, 1000, Verdict.Invalid)]
-    [InlineData(5, 10, Verdict.Passed)]
-    [InlineData(9, 10, Verdict.Invalid)]
-    public void Judge_MoreThanOnePercentAndTenArrivalsMissed_IsInvalid(int missed, int planned, Verdict verdict)
+    [InlineData(5, 100, Verdict.Passed)]
+    [InlineData(6, 100, Verdict.Invalid)]
+    public void Judge_MoreThanOnePercentAndTenArrivalsOrFivePercentMissed_IsInvalid(int missed, int planned, Verdict verdict)
     {
         var run = Run(FakeRun.Plan(FakeRun.Open("pay", planned, 1)), 1, (drone, _) => Miss(drone.Iterate(planned - missed), missed));
 
@@ -294,18 +298,19 @@ public class VerdictJudgeTests
     }
 
     [Theory]
-    [InlineData(100, Verdict.Invalid)]
-    [InlineData(1, Verdict.Passed)]
-    public void Judge_UserTimeOfTenIterationsMissing_IsInvalid(int iterations, Verdict verdict)
+    [InlineData(100, 1, Verdict.Invalid)]
+    [InlineData(1, 1, Verdict.Passed)]
+    [InlineData(1, 5, Verdict.Invalid)]
+    public void Judge_UserTimeMissing_IsInvalidFromTenIterationsOrFivePercent(int iterations, int missing, Verdict verdict)
     {
-        var run = Run(FakeRun.Plan(FakeRun.Closed("browse", 10, 4)), 4, (drone, second) => drone.Iterate(iterations).UserTime(second == 4 ? 5 : 10));
+        var run = Run(FakeRun.Plan(FakeRun.Closed("browse", 10, 4)), 4, (drone, second) => drone.Iterate(iterations).UserTime(second == 4 ? 10 - missing : 10));
 
         var report = run.Finish(4);
 
         Assert.Equal(verdict, report.Verdict);
         foreach (var reason in report.Reasons)
         {
-            Assert.EndsWith("So 5 of 40 user-seconds (12.5%) of 'browse' were not delivered.", reason.Text, StringComparison.Ordinal);
+            Assert.EndsWith($"So {missing} of 40 user-seconds ({2.5 * missing}%) of 'browse' were not delivered.", reason.Text);
             Assert.Equal([Window(3, 4)], reason.Windows);
         }
     }
@@ -391,10 +396,9 @@ public class VerdictJudgeTests
 
     [Theory]
     [InlineData(3_200, 3_000, Verdict.Invalid)]
-    [InlineData(5_000, 3_000, Verdict.Failed)]
-    [InlineData(2_000, 3_000, Verdict.Failed)]
-    [InlineData(1_600, 300, Verdict.Failed)]
-    public void Judge_StallOfTheDroneInAShortRun_ExcusesTheTimesThatItExplains(double slowest, double stall, Verdict expected)
+    [InlineData(1_600, 170, Verdict.Invalid)]
+    [InlineData(1_600, 150, Verdict.Failed)]
+    public void Judge_StallOfTheDroneInAShortRun_PutsTimesUnderTenTimesAsLongInDoubt(double slowest, double stall, Verdict expected)
     {
         var limit = Thresholds.That("browse max < 1500ms", new(StatisticKind.Max), "<", 1_500);
         var plan = FakeRun.Plan(FakeRun.Closed("browse", 2, 5)) with { Thresholds = [limit] };

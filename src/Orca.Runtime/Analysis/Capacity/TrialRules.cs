@@ -17,9 +17,6 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     private const string DefaultActiveTime = "active.p99 < 1s";
     private const double WarmUpShare = 0.2;
 
-    // The share of a limit up to which the drones' own delay doesn't make them the bottleneck.
-    private const double SmallDelay = 0.1;
-
     /// <summary>Gets the name of the time that trials show.</summary>
     public string P99Name => this switch
     {
@@ -118,7 +115,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             return trial with { Verdict = Verdict.Invalid, Reason = limit.Text, MetLimit = limit.Owner };
         }
 
-        var reasons = report.Reasons.Select(found => Weigh(found, trial, report));
+        var reasons = report.Reasons.Where(found => !IsOfRareStep(found, trial, report));
         var grown = (report.Queues ?? []).Where(queue => queue.IsGrowing).Select(DescribeGrowth).FirstOrDefault();
         var reason = reasons.Append(grown).OfType<VerdictReason>().MaxBy(found => found.Verdict);
         return trial with
@@ -179,16 +176,9 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
             ? "must say what a trial has to meet, not when to stop"
         : null;
 
-    private static VerdictReason? Weigh(VerdictReason reason, CapacityTrial trial, RunReport report) => report.Thresholds.FirstOrDefault(threshold => threshold.Text == reason.Threshold) switch
-    {
-        // A rare step needn't occur in so short a trial.
-        { Value: null } when trial.Kind == TrialKind.Recover => null,
-
-        // A search closes in on the limit, where any delay of the drones leaves a threshold undecided.
-        { Undecided: true, Unknown: false, Unit: "ms", Margin: > -SmallDelay } close when report.Totals.Lateness?.P99 < SmallDelay * close.Limit =>
-            new() { Verdict = Verdict.Failed, Text = $"{close.Subject} was {Figures.Value(close)}." },
-        _ => reason,
-    };
+    // A rare step needn't occur in so short a trial.
+    private static bool IsOfRareStep(VerdictReason reason, CapacityTrial trial, RunReport report) =>
+        trial.Kind == TrialKind.Recover && report.Thresholds.Any(threshold => threshold.Text == reason.Threshold && threshold.Value is null);
 
     [GeneratedRegex(@"^swarm\s+", RegexOptions.IgnoreCase)]
     private static partial Regex SwarmPrefix();

@@ -128,11 +128,12 @@ internal sealed class LoadEngine : IAsyncDisposable
         _dispatcher.WakeNow();
     }
 
-    /// <summary>Begins anew to measure the process, and how long the users wait for a thread.</summary>
+    /// <summary>Begins anew to measure the process, and how long the users wait for a thread. Only the longest wait so far stays.</summary>
     public DroneHealthProbe MeasureHealth() => _health =
-        new(_options.Plan.Precision, _options.Clock, _dispatcher.RunAfterBacklog, _dispatcher.CountOccupiedThreads, _run.Congestion)
+        new(_options.Plan.Precision, _options.Clock, _dispatcher.RunAfterBacklog, _dispatcher.CountOccupiedThreads)
         {
-            CountsSaturation = OwnProcess.IsTuned && _options.Plan.Limits.Lateness <= CongestionClock.LeastDelay,
+            SharesProcess = !OwnProcess.IsTuned,
+            DelayBeforeLoad = _health?.LongestDelay ?? TimeSpan.Zero,
         };
 
     /// <summary>Takes a share of a higher epoch, which applies from its own run time on.</summary>

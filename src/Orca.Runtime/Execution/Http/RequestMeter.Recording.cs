@@ -175,10 +175,6 @@ internal sealed partial class RequestMeter
         }
 
         user.FailuresSoFar?.NoteRetry(measured);
-        if (user.Load.Run.Congestion.At(_began + _clock.FromNanoseconds(measured.Time)) - _congestedBefore is > 0 and var congested)
-        {
-            user.Load.Recorder.CongestedRequest(_owner.Part, measured, Math.Min(measured.Time, _clock.Nanoseconds(congested)));
-        }
     }
 
     private void Record(in RequestMeasurement measured, string? outcome)

@@ -29,7 +29,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private MeasuredPart _iterationPart;
     private CancellationToken _ct;
     private CancellationToken _pollLimit;
-    private long _congestedBefore;
     private int _step;
     private int _number;
     private int _isRecorded;
@@ -160,7 +159,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         (_response, Body, ShortLength, ContentType, HasErrorStatus, IsResent) = (null, null, 0, "", false, false);
         ChecksGraphQl = _isJudged = _isReading = false;
         _began = _clock.Now;
-        _congestedBefore = user.Load.Run.Congestion.At(_began);
     }
 
     /// <summary>Called each time .NET gets the request, with whether it will be alone on its connection.</summary>

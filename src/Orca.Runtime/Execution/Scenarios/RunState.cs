@@ -21,7 +21,6 @@ internal sealed class RunState
     {
         (Clock, Cut, Dispatcher) = (clock, cut, dispatcher);
         AllowedDelay = clock.Units(lateness);
-        Congestion = new(Math.Max(AllowedDelay, clock.Units(CongestionClock.LeastDelay)));
         TurnLength = clock.Units(TimeSpan.FromMicroseconds(100));
         Queue = new RunQueue(clock, dispatcher);
         Wheel = new TimerWheel(clock, Queue, dispatcher);
@@ -51,8 +50,6 @@ internal sealed class RunState
 
     /// <summary>Gets for how long a user may wait for a thread without that counting against the drone.</summary>
     public long AllowedDelay { get; }
-
-    public CongestionClock Congestion { get; }
 
     public LoadLease Lease { get; } = new();
 

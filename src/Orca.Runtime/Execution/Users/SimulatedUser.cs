@@ -246,8 +246,7 @@ internal abstract class SimulatedUser(ScenarioLoad load) : UserLoop(load)
     public override ValueTask PaceAsync(TimeSpan period)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(period, TimeSpan.Zero);
-        Pace = period;
-        Load.Recorder.AskedForPace();
+        Load.Recorder.AskedForPace(period);
         return WaitUntil(Began + Load.Run.Clock.Units(period), Load.Run.Clock.Now);
     }
 

@@ -12,9 +12,6 @@ internal sealed class UserActivity(UserLoop user)
     private Activity _own;
     private SpinGate _gate;
     private long _waitsSince;
-
-    // While the user only thinks, its congested time. Otherwise, what to subtract from the drone's to get that.
-    private long _congestion;
     private Silence? _silence;
     private int _requestsOutsideSteps;
     private int _turn;
@@ -45,9 +42,6 @@ internal sealed class UserActivity(UserLoop user)
     /// <summary>Returns for how long the user has only thought in this iteration or start, in timestamp units.</summary>
     public long ThinkTime(long now) => _own.ThinkTime(now);
 
-    /// <summary>Returns for how long of the other time the drone was congested.</summary>
-    public long CongestedTime(long now) => OnlyThinks ? _congestion : Load.Run.Congestion.At(now) - _congestion;
-
     /// <summary>Begins an iteration or a start. Requests that the one before left behind aren't its work.</summary>
     public void Begin(long now)
     {
@@ -62,7 +56,6 @@ internal sealed class UserActivity(UserLoop user)
         BeginWait(now);
         (_isAtWork, _hasStalled, WasCutThinking, WasParallel) = (true, false, false, false);
         _wasCutPolling = false;
-        _congestion = OnlyThinks ? 0 : Load.Run.Congestion.At(now);
     }
 
     /// <summary>Ends it. Unless it was given up, its end is progress.</summary>
@@ -235,7 +228,6 @@ internal sealed class UserActivity(UserLoop user)
         }
 
         BeginWait(now);
-        _congestion = Load.Run.Congestion.At(now) - _congestion;
     }
 }
 

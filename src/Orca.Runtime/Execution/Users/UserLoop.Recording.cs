@@ -9,9 +9,6 @@ internal abstract partial class UserLoop
 {
     private long _queuedUntil;
 
-    /// <summary>Gets or sets the pace that the iteration has asked for. Delays within it cost no load.</summary>
-    protected TimeSpan Pace { get; set; }
-
     public UserActivity Activity => field ??= new(this);
 
     public IterationFailures Failures =>
@@ -152,21 +149,6 @@ internal abstract partial class UserLoop
         }
 
         Activity.Begin(now);
-        Pace = Load.Scenario.Pace;
-    }
-
-    private void RecordCongestion(long now, long thinkTime, bool hasFinished, string? kind = null)
-    {
-        var length = Math.Max(1.0, now - _began);
-        var active = Load.Run.Clock.Nanoseconds(Math.Max(0, now - _began - thinkTime));
-        var congested = Math.Clamp(Load.Run.Clock.Nanoseconds(Activity.CongestedTime(now)), 0, active);
-        var inside = HasPlannedTime ? Math.Min(1, FindMeasured(_began, now) / length) : Part == MeasuredPart.Measured ? 1 : 0;
-        var paced = Math.Min(congested, Pace.TotalNanoseconds);
-        Load.Recorder.Active((long)(inside * active), (long)(inside * congested), (long)(inside * paced));
-        if (hasFinished && congested > 0)
-        {
-            Load.Recorder.Congested(Part, congested, active, kind);
-        }
     }
 
     private void Record(Exception? failure, long now)
@@ -176,14 +158,12 @@ internal abstract partial class UserLoop
         EndForQueues(failure, now);
         if (failure is not null && IsCut)
         {
-            RecordCongestion(now, thinkTime, hasFinished: false);
             recorder.InterruptedInPlace(Part, Activity.WasCutThinking);
             EndInterrupted(now, thinkTime);
             return;
         }
 
         var kind = _extras?.FailKind ?? (failure is null ? null : ErrorKind.From(failure));
-        RecordCongestion(now, thinkTime, hasFinished: true, kind);
         using var secrets = kind is null ? default : HideSecrets();
         var description = failure is null ? default : Load.DescribeError(kind!, failure);
         if (failure is not null && _extras?.RecordedValues is { } recorded)
@@ -224,7 +204,6 @@ internal abstract partial class UserLoop
         Activity.End(now, isGivenUp: true);
         _extras?.Queues?.IterationEnded(hasFailed: true, now);
         Load.Recorder.Interrupted(Part);
-        RecordCongestion(now, Activity.ThinkTime(now), hasFinished: false);
         EndInterrupted(now, Activity.ThinkTime(now));
     }
 

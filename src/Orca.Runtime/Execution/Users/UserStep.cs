@@ -22,7 +22,6 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
     private string? _failKind;
     private string? _failMessage;
     private long _began;
-    private long _congestedBefore;
     private bool _hasThought;
     private int _openBodies;
     private UserStep[]? _outerOfParent;
@@ -94,7 +93,6 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         IsOpen = true;
         HasRequests = false;
         _hasThought = false;
-        _congestedBefore = user.Activity.CongestedTime(now);
         PollLimit = parent?.PollLimit ?? default;
         user.Activity.BeginStep(Parent);
     }
@@ -192,11 +190,6 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         }
 
         CountThinking(now);
-        if (!isCut && user.Activity.CongestedTime(now) - _congestedBefore is > 0 and var congested)
-        {
-            recorder.CongestedStep(_part, Number, Math.Min(time, user.Load.Run.Clock.Nanoseconds(congested)));
-        }
-
         using var secrets = kind is null && request is null ? default : user.HideSecrets();
         if (isCut)
         {

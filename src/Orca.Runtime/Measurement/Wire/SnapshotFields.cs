@@ -32,7 +32,7 @@ internal static class SnapshotFields
     public static class OfHealth
     {
         public const int Processor = 1, Elapsed = 2, Processors = 3, GcPause = 4, WorkingSet = 5, Precision = 6, SchedulingDelay = 7, MachineBusy = 8, MachineTotal = 9, Quota = 10;
-        public const int Blocked = 11, Suspended = 12;
+        public const int Blocked = 11, Suspended = 12, DelayBeforeLoad = 13, SharesProcess = 14;
     }
 
     public static class OfAttachment

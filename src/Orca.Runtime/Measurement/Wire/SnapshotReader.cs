@@ -173,7 +173,8 @@ internal sealed class SnapshotReader
         var (processor, elapsed, processors, gcPause, workingSet, precision, machineBusy, machineTotal) = (0L, 0L, 0, 0L, 0L, 0, 0L, 0L);
         Histogram? delay = null;
         var (quota, blocked) = (0.0, 0L);
-        var suspended = 0L;
+        var (suspended, delayBeforeLoad) = (0L, 0L);
+        var sharesProcess = false;
         while (!Failed && fields.Next())
         {
             switch (fields.Field)
@@ -190,6 +191,8 @@ internal sealed class SnapshotReader
                 case SnapshotFields.OfHealth.Quota: quota = fields.Count(int.MaxValue) / 1e3; break;
                 case SnapshotFields.OfHealth.Blocked: blocked = fields.Count(MostTicks); break;
                 case SnapshotFields.OfHealth.Suspended: suspended = fields.Count(MostTicks); break;
+                case SnapshotFields.OfHealth.DelayBeforeLoad: delayBeforeLoad = fields.Count(MostTicks); break;
+                case SnapshotFields.OfHealth.SharesProcess: sharesProcess = fields.Count(1) == 1; break;
             }
         }
 
@@ -204,6 +207,8 @@ internal sealed class SnapshotReader
                 Quota = quota,
                 Blocked = new(blocked),
                 Suspended = new(suspended),
+                DelayBeforeLoad = new(delayBeforeLoad),
+                SharesProcess = sharesProcess,
                 GcPause = new(gcPause),
                 WorkingSet = workingSet,
                 MachineBusy = new(machineBusy),

@@ -124,6 +124,8 @@ internal sealed class SnapshotWriter : IDisposable
         Body.Number(SnapshotFields.OfHealth.Quota, (long)Math.Round(health.Quota * 1e3));
         Body.Number(SnapshotFields.OfHealth.Blocked, health.Blocked.Ticks);
         Body.Number(SnapshotFields.OfHealth.Suspended, health.Suspended.Ticks);
+        Body.Number(SnapshotFields.OfHealth.DelayBeforeLoad, health.DelayBeforeLoad.Ticks);
+        Body.Number(SnapshotFields.OfHealth.SharesProcess, health.SharesProcess ? 1 : 0);
         Body.End(start);
     }
 

@@ -15,8 +15,14 @@ internal sealed class DroneDelays
     public static readonly Advice RampUsers =
         new("ramp-users", "Users that start at once wait for each other. Ramp them up, or run more drones.");
 
-    /// <summary>The minimum number of samples for a reliable p99: ten of them are above it.</summary>
-    private const int FewestSamples = 1000;
+    /// <summary>The share of the work that the drones' delay is measured for, unless less has broken a limit.</summary>
+    private const double UsualShare = 0.01;
+
+    /// <summary>The share of their time from which users that wait for Orca send notably less.</summary>
+    private const double StarvedShare = 0.05;
+
+    /// <summary>How often a request waits inside its drone, by estimate: for a connection, to be sent, and to be read.</summary>
+    private const int WaitsOfRequest = 3;
 
     private const double BusyMachine = 0.8;
 
@@ -28,9 +34,6 @@ internal sealed class DroneDelays
 
     /// <summary>The TLS handshakes that take much of a processor's second, at 2 to 10 ms each.</summary>
     private const int FillingHandshakes = 50;
-
-    /// <summary>A delay in nanoseconds at which a drone's own work looks like a target that doesn't answer.</summary>
-    private const long SwampingDelay = 500_000_000;
 
     private readonly RunStarted _run;
     private readonly IReadOnlyList<LedgerMember> _members;
@@ -48,76 +51,71 @@ internal sealed class DroneDelays
     /// <summary>Counts the errors that a lost drone may have caused: the others take over its load, but not its unique rows.</summary>
     public long CountWithoutRows(Dictionary<string, ErrorCount> errors) => LostDrone && errors.TryGetValue(NoRowLeft, out var error) ? error.Count : 0;
 
-    /// <summary>Whether the drones started the arrivals of a scenario on time, ran its code without delay, and sent its requests at once. The p99 of each delay must be within the plan's limits.</summary>
-    public bool KeptUp(ScenarioMeasurement work) => !Congestion.Prevails(work)
-        && !IsOver(_schedulingDelay.Value, work) && !IsOver(work.Lateness, work) && !IsOver(MergeWaits(work), work);
+    /// <summary>Returns the p99 of the iterations without think time, in milliseconds.</summary>
+    public static double ReadUsualTime(ScenarioMeasurement work) => TimeStatistics.Milliseconds(work.Active().ValueAt(99));
 
-    public Congestion Congestion => field ??= new(_schedulingDelay.Value);
-
-    /// <summary>Gets the congestion for the work of the warm-up. It has the probes of the whole run.</summary>
-    public Congestion CongestionOfWarmUp => field ??= new(Merge(member => member.Newest!.Health.SchedulingDelay));
-
-    /// <summary>Whether a drone's CPUs were saturated, and congestion took most of the iterations' time.</summary>
-    public bool SetThePace(ScenarioMeasurement work) =>
-        Congestion.Prevails(work) && _members.Any(member => member.BusiestShare >= BusyMachine);
-
-    /// <summary>Whether the users would have sufficed if their arrivals had started on time.</summary>
-    /// <remarks>
-    /// After a stall, all arrivals that came due in it need a user at once. The few that get one are too few to show in a p99.
-    /// </remarks>
-    /// <param name="work">The work of one scenario.</param>
-    /// <param name="turn">The nanoseconds after which each user is needed again.</param>
-    public bool StallsExplainDrops(ScenarioMeasurement work, double turn)
-    {
-        var (late, service) = (work.Lateness, work.ServiceOk.Plus(work.ServiceFailed));
-        if (work.Dropped == 0 || service.Count == 0 || late.Max <= DelayLimit(work))
+    /// <summary>Returns a statistic of the milliseconds that requests waited inside the drones, which their times leave out.</summary>
+    public static double ReadWaits(ScenarioMeasurement work, Statistic time) => MergeWaits(work) is var waits && waits.Count == 0 ? 0
+        : time.Kind switch
         {
-            return false;
-        }
+            StatisticKind.Mean => waits.Mean,
+            StatisticKind.Min => waits.Min,
+            StatisticKind.Max => waits.Max,
+            _ => waits.ValueAt(time.Percentile),
+        } / 1e6;
 
-        var lostTurns = late.Count * late.Mean / turn;
-        return service.Mean < turn && service.Mean + late.Max >= turn && 2 * lostTurns >= work.Dropped;
-    }
+    public static bool AreStarved(ScenarioMeasurement work) =>
+        SumWaits(work) > StarvedShare * (double)(work.ServiceOk.Sum + work.ServiceFailed.Sum);
 
-    /// <summary>Whether the drones were so far behind, for lack of CPU time or threads, that requests can have waited for good.</summary>
-    public bool WereSwamped(ScenarioMeasurement work)
+    /// <summary>Returns whether no drone was busy, beside the usual time of some iterations.</summary>
+    public bool KeptUp(ScenarioMeasurement work) => !Measure(work).IsBusy(_run.Plan.Limits);
+
+    /// <summary>Counts the samples of the delay that has the most.</summary>
+    public long CountSamples(ScenarioMeasurement work) =>
+        Math.Max(_schedulingDelay.Value.Count, Math.Max(work.Lateness.Count, work.Requests.Sum(http => http.Waited.Count)));
+
+    public GeneratorDelay Measure(ScenarioMeasurement work) => Measure(work, ReadUsualTime(work));
+
+    /// <summary>Measures the longest of three delays: that of a drone's probe, of late arrivals, and of requests inside a drone.</summary>
+    /// <param name="work">The work that is judged.</param>
+    /// <param name="time">The time that is judged, in milliseconds.</param>
+    /// <param name="share">The share of the work that has broken a limit. If that is small, a short stall can be the cause.</param>
+    /// <param name="withEarlyWork">Whether the delays before the measured time count too.</param>
+    public GeneratorDelay Measure(ScenarioMeasurement work, double time, double share = UsualShare, bool withEarlyWork = false)
     {
-        var wereFull = _members.Any(member => member.BusiestShare >= BusyMachine || member.Newest!.Health.MachineShare >= BusyMachine);
-        var wereLate = work.Lateness.ValueAt(50) >= SwampingDelay || _schedulingDelay.Value.ValueAt(95) >= SwampingDelay;
-        var wereCongested = Congestion.Prevails(work) && 100.0 * work.CongestedTicks >= SwampingDelay * (double)Math.Max(1, work.Started);
-        var wereFarBehind = wereFull ? wereLate || wereCongested : wereCongested && _members.Any(HadBlockedThreads);
-        return wereFarBehind || Congestion.ExplainsTimeouts(work);
+        var percentile = 100 * (1 - Math.Clamp(share, 0, UsualShare));
+        var usual = _members.Select(member => member.SchedulingDelay).Append(work.Lateness).Append(MergeWaits(work))
+            .Max(delays => delays.ValueAt(percentile));
+        var early = _members.Where(_ => withEarlyWork).Select(FindEarlyDelay).DefaultIfEmpty().Max();
+
+        // A plan that allows longer delays doesn't want a saturated drone to count either.
+        var countsCpu = _run.Plan.Limits.Lateness <= ValidityLimits.Default.Lateness;
+        var cpu = _members.Select(member => member.Newest!.Health).Where(health => countsCpu && !health.SharesProcess)
+            .Select(health => Math.Min(1, health.ProcessorShare)).DefaultIfEmpty().Max();
+        return new(cpu, TimeStatistics.Milliseconds(Math.Max(usual, early)), time);
     }
 
-    /// <summary>Gets the maximum p99 of the delays, in nanoseconds: a fixed time or a share of the p99 of the service time, whichever is greater.</summary>
-    public long DelayLimit(ScenarioMeasurement work)
+    /// <summary>Returns whether a drone's CPUs were saturated, and its delay was a notable part of the iterations' time.</summary>
+    public bool SetThePace(ScenarioMeasurement work) => _members.Any(member => member.BusiestShare >= BusyMachine)
+        && Measure(work, work.Active().Mean / 1e6) is var delay && delay.Own > _run.Plan.Limits.LatenessOfService * delay.Judged
+        && (delay.IsSaturated || delay.IsLong(_run.Plan.Limits));
+
+    /// <summary>Estimates for how long users only waited for the drones: for a thread, and inside their iterations.</summary>
+    /// <remarks>An iteration waits no longer than it is active, and costs no load while it stays within its pace.</remarks>
+    public TimeSpan EstimateLostTime(ScenarioMeasurement work, TimeSpan pace)
     {
-        var limits = _run.Plan.Limits;
-        return Math.Max(limits.Lateness.Ticks * 100, (long)(limits.LatenessOfService * work.ServiceOk.Plus(work.ServiceFailed).ValueAt(99)));
+        var (probe, measured) = (_schedulingDelay.Value.Mean, MergeWaits(work).Mean);
+        var requests = work.Requests.Sum(http => http.Requests) / Math.Max(1.0, work.Started);
+        var isNotable = Math.Max(probe, measured) > _run.Plan.Limits.Lateness.TotalNanoseconds;
+        var wait = isNotable ? Math.Min(probe + (requests * Math.Max(WaitsOfRequest * probe, measured)), work.Active().Mean) : 0;
+
+        // The wait of PaceAsync is a part of the service time, and that of the plan's pace isn't.
+        var (times, period) = work.Paces > 0
+            ? (work.Active(), 100.0 * work.PacedTicks / work.Paces)
+            : (work.ServiceOk.Plus(work.ServiceFailed), pace.TotalNanoseconds);
+        var inside = times.Buckets.Sum(bucket => bucket.Count * Math.Clamp(bucket.Highest - period, 0, wait));
+        return new(work.QueuedTicks + (long)(inside / 100));
     }
-
-    /// <summary>Estimates how much of a measured time the drones caused, in milliseconds. Waiting for a thread or for an HTTP/2 stream adds to all times, starting late only to response times.</summary>
-    public double EstimateDelay(Statistic time, bool isResponse, ScenarioMeasurement work, (Counted, string) subject = default)
-    {
-        // A stall needs no statistics, if the iterations were long enough to have met it.
-        var scheduling = _schedulingDelay.Value;
-        var isSure = IsReliable(scheduling)
-            || (At(scheduling) >= SwampingDelay && At(scheduling) <= At(work.ServiceOk.Plus(work.ServiceFailed)));
-        var waited = Math.Max(isSure ? At(scheduling) : 0, Congestion.EstimateDelay(work, subject, time));
-        return (waited + At(MergeWaits(work)) + (isResponse ? At(work.Lateness) : 0)) / 1e6;
-
-        double At(Histogram delay) => delay.Count == 0 ? 0 : time.Kind switch
-        {
-            StatisticKind.Mean => delay.Mean,
-            StatisticKind.Min => delay.Min,
-            StatisticKind.Max => delay.Max,
-            _ => delay.ValueAt(time.Percentile),
-        };
-    }
-
-    /// <summary>Estimates the share of iterations that are missing in <c>users</c> stages, because virtual users waited for a thread before their next iteration.</summary>
-    public double Slowdown(ScenarioMeasurement work) =>
-        !KeptUp(work) && work.ServiceOk.Plus(work.ServiceFailed) is { Count: > 0 } service ? Math.Min(1, _schedulingDelay.Value.Mean / service.Mean) : 0;
 
     /// <summary>Explains why the drones didn't keep up with the work of all scenarios, and what to do about it.</summary>
     public (string What, Advice Advice) Diagnose(ScenarioMeasurement work)
@@ -151,7 +149,7 @@ internal sealed class DroneDelays
         }
 
         var busiest = _members.MaxBy(member => member.Newest!.Health.MachineShare);
-        if (busiest?.Newest!.Health.MachineShare is not >= BusyMachine && IsOver(MergeWaits(work), work))
+        if (busiest?.Newest!.Health.MachineShare is not >= BusyMachine && HaveWaitedForStreams(work))
         {
             return ("Requests waited for a free HTTP/2 stream.", new("separate-connections",
                 "Give each user separate connections: add \"http\": { \"connections\": \"perUser\" } to the plan.")
@@ -188,7 +186,7 @@ internal sealed class DroneDelays
             return new("avoid-blocking", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
         }
 
-        return work.UserTime > TimeSpan.Zero && Congestion.Prevails(work)
+        return work.QueuedTicks > UsualShare * work.UserTime.Ticks
             ? RampUsers
             : new("run-again", "Something delayed them for moments, such as another program or a virtual machine's host. "
                 + "Run again, or on a quieter machine.");
@@ -206,7 +204,7 @@ internal sealed class DroneDelays
 
         // A drone that is far behind begins many handshakes, and finishes few.
         var reconnects = _run.Plan.Scenarios.Any(scenario => scenario.Http.Connections == ConnectionMode.PerIteration);
-        return reconnects && _run.Plan.Target?.Scheme == Uri.UriSchemeHttps && WereSwamped(work)
+        return reconnects && _run.Plan.Target?.Scheme == Uri.UriSchemeHttps
             ? $"Each iteration begins with a TLS handshake, which takes milliseconds of CPU time. {Advice}"
             : "";
     }
@@ -225,11 +223,13 @@ internal sealed class DroneDelays
 
     private static string WholePercent(double share) => Figures.Percent(Math.Round(share, 2));
 
-    private bool IsOver(Histogram delay, ScenarioMeasurement work) => IsReliable(delay) && delay.ValueAt(99) > DelayLimit(work);
+    private bool HaveWaitedForStreams(ScenarioMeasurement work) =>
+        new GeneratorDelay(Cpu: 0, MergeWaits(work).ValueAt(99) / 1e6, ReadUsualTime(work)).IsLong(_run.Plan.Limits);
 
-    // Linux stops a process that has used up its quota, so its delays are no accident, however short the run.
-    private bool IsReliable(Histogram delay) =>
-        delay.Count >= FewestSamples || _members.Any(member => member.Newest!.Health is { Quota: > 0, ProcessorShare: >= BusyMachine });
+    private static long FindEarlyDelay(LedgerMember member) =>
+        Math.Max(member.Newest!.Health.DelayBeforeLoad.Ticks * TimeSpan.NanosecondsPerTick, member.DelayAtWarmUp?.Max ?? 0);
+
+    private static double SumWaits(ScenarioMeasurement work) => work.Requests.Sum(http => (double)http.Waited.Sum);
 
     private static Histogram MergeWaits(ScenarioMeasurement work)
     {

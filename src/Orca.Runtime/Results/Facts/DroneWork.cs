@@ -50,15 +50,13 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
         : Parts.Sum(part => part.ResponseFailed.Count + part.Interrupted + (part.Starting?.Tried - part.Starting?.Started ?? 0));
 
     /// <summary>Gets whether it fell silent or crashed. A drone that handed over its load didn't.</summary>
-    public bool IsLost =>
-        run.HasLost(member) && (!_newest.Header.Final || member.WasLostAtOnce || (member.BeforeLoss ?? _newest) != _newest);
+    public bool IsLost => HasOutlivedLoss || (run.HasLost(member) && !_newest.Header.Final);
+
+    /// <summary>Gets whether it was declared lost, and has reported work afterwards.</summary>
+    public bool HasOutlivedLoss => run.HasLost(member) && BeforeLoss != _newest;
 
     /// <summary>Gets its work up to its loss, or null if it had reported none by then.</summary>
-    public Snapshot? UpToLoss => member.WasLostAtOnce ? null : member.BeforeLoss ?? _newest;
-
-    /// <summary>Gets its work up to its loss, or all of it if it got error statuses afterwards: what the target answered counts.</summary>
-    public Snapshot? BeforeLoss =>
-        (UpToLoss is { } before ? CountErrorStatuses(before) : 0) == CountErrorStatuses(_newest) ? UpToLoss : _newest;
+    public Snapshot? BeforeLoss => member.WasLostAtOnce ? null : member.BeforeLoss ?? _newest;
 
     private IEnumerable<ScenarioMeasurement> Parts =>
         _newest.Scenarios.SelectMany(one => (ScenarioMeasurement[])[one.Measured, one.WarmUp]);
@@ -84,9 +82,6 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
         var bytes = (double)(endpoint.BytesSent + endpoint.BytesReceived) / endpoint.Requests;
         return 1.25 * Distance * (1 + Math.Log2(1 + (bytes / FirstWindow)) + Math.Min(3, (double)handshakes / endpoint.Requests));
     }
-
-    private static long CountErrorStatuses(Snapshot snapshot) =>
-        snapshot.Scenarios.SelectMany(one => one.Measured.Requests).Sum(http => http.CountErrors(HttpMeasurement.IsStatus));
 
     private static bool FoundNoConnection(HttpMeasurement http) => http.CountErrors(
         kind => !HttpMeasurement.IsUnreachable(kind) && kind is not (HttpMeasurement.Interrupted or HttpMeasurement.NoTunnel)) == 0

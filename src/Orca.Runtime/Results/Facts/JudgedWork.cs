@@ -55,6 +55,9 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>All scenarios together.</summary>
     public ScenarioMeasurement Swarm => _swarm ??= Merge(work.Measured);
 
+    /// <summary>Gets whether users that wait for their responses have sent much less, because those waited inside the drones.</summary>
+    public bool HasStarvedUsers => work.Measured.Where((_, scenario) => !planned[scenario].IsOpenOnly).Any(DroneDelays.AreStarved);
+
     /// <summary>Returns the work that a threshold is about: that of its location, or this.</summary>
     public JudgedWork For(Threshold threshold) => threshold.Location is { } name && Locate is not null ? Locate(name) : this;
 
@@ -203,59 +206,27 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         };
     }
 
-    /// <summary>Counts the iterations that faster drones could have added to a scenario. For a number of users, any.</summary>
-    public double CountUndone(int scenario)
-    {
-        var load = GetLoad(scenario);
-        var unfinished = planned[scenario].Iterations - load.IterationsFinished ?? 0;
-        return planned[scenario].HasUsers
-            ? double.PositiveInfinity
-            : Math.Max(0, load.ArrivalsPlanned - load.ArrivalsStarted) + Math.Max(unfinished, load.Interrupted);
-    }
+    /// <summary>Returns whether a scenario's users ask for a rate, because they think or keep a pace.</summary>
+    public bool HasPauses(int scenario) => work.Measured[scenario] is var set && (plan.Scenarios[scenario].Pace > TimeSpan.Zero
+        || set.Paces > 0 || set.Thinking is not null || work.WarmUp[scenario].Thinking is not null || set.InterruptedThinking > 0);
 
-    /// <summary>Gets the user time that was lost by waiting for the drones. Users without think time or pace ask for no rate.</summary>
+    /// <summary>Gets the user time that was lost by waiting for the drones. Users without pauses ask for no rate, and lose none.</summary>
     public TimeSpan GetDelayedTime(int scenario)
     {
         var set = work.Measured[scenario];
-        var lost = planned[scenario].HasUsers && Congestion.HasPauses(plan.Scenarios[scenario], set, work.WarmUp[scenario])
-            ? delays.Congestion.FindLostTime(set)
-            : TimeSpan.Zero;
+        var asksForRate = planned[scenario].HasUsers && HasPauses(scenario);
+        var lost = asksForRate ? delays.EstimateLostTime(set, plan.Scenarios[scenario].Pace) : TimeSpan.Zero;
         return lost < set.UserTime ? lost : set.UserTime;
-    }
-
-    /// <summary>Estimates the share of a scenario's user time in which the users only waited for the drones.</summary>
-    public double GetSlowdown(int scenario)
-    {
-        var set = work.Measured[scenario];
-        return Math.Max(delays.Slowdown(set), set.UserTime > TimeSpan.Zero ? GetDelayedTime(scenario) / set.UserTime : 0);
-    }
-
-    /// <summary>Estimates how many iterations are missing because the drones didn't deliver the whole load.</summary>
-    public double Undelivered(string scenario)
-    {
-        if (scenario == SwarmName)
-        {
-            return plan.Scenarios.Sum(candidate => Undelivered(candidate.Name));
-        }
-
-        var index = IndexOf(scenario);
-        var (load, set) = (GetLoad(index), work.Measured[index]);
-        var arrivals = Math.Max(0, load.ArrivalsUnaccounted) + load.Missed + (MayHaveDropped(scenario) ? load.Dropped : 0);
-        var iterations = delays.LostDrone || Uncut is not null ? load.IterationsPlanned - load.IterationsFinished ?? 0 : 0;
-        var share = load.UserTimePlanned > TimeSpan.Zero ? Math.Min(load.UserTime / load.UserTimePlanned, 1) * (1 - GetSlowdown(index)) : 1;
-        return arrivals + iterations + (share > 0 ? (set.Started - load.ArrivalsStarted) * ((1 / share) - 1) : double.PositiveInfinity);
     }
 
     /// <summary>Gets the share of the work that has no time, because it was dropped, missed, interrupted, or lost with a drone. If it's 5%, percentiles above p95 are unknown.</summary>
     /// <param name="scenario">The scenario.</param>
     /// <param name="kind">Whose times are meant. An interruption hides only what it cut.</param>
     /// <param name="name">The name of the step or endpoint.</param>
-    /// <param name="ofTarget">Whether to count only what the drones can't have caused.</param>
-    public double UnknownShare(string scenario, Counted kind = Counted.Iterations, string name = "", bool ofTarget = false)
+    public double UnknownShare(string scenario, Counted kind = Counted.Iterations, string name = "")
     {
         var (set, lost) = (FindScenario(scenario)!, (Uncut ?? this).LostArrivals(scenario));
         var notStarted = set.Dropped + set.Missed + lost;
-        var counted = ofTarget ? DroppedByTarget(scenario) : notStarted;
         var interrupted = set.Interrupted - kind switch
         {
             Counted.Iterations => 0,
@@ -270,23 +241,9 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
                 Share(http.Cut, http.Requests),
             _ => 0,
         };
-        var ofIterations = Share(counted + Math.Max(0, interrupted), set.Started + notStarted);
+        var ofIterations = Share(notStarted + Math.Max(0, interrupted), set.Started + notStarted);
         return ofIterations + cut - (ofIterations * cut);
     }
-
-    /// <summary>Returns whether the drones, and not the target, may be why arrivals were dropped.</summary>
-    public bool MayHaveDropped(string scenario) =>
-        delays.LostDrone || !delays.KeptUp(FindScenario(scenario)!) || IndexesOf(scenario).Any(DroppedAfterStalls);
-
-    /// <summary>Returns whether the drones' stalls explain most of a scenario's dropped arrivals.</summary>
-    public bool DroppedAfterStalls(int scenario)
-    {
-        var name = plan.Scenarios[scenario].Name;
-        var between = GetSpan(name) / Math.Max(1, (Part?.Whole ?? this).ArrivalsDue(name));
-        return delays.StallsExplainDrops(work.Measured[scenario], between.TotalNanoseconds * planned[scenario].MaxUsers);
-    }
-
-    private long DroppedByTarget(string scenario) => MayHaveDropped(scenario) ? 0 : FindScenario(scenario)!.Dropped;
 
     private TimeSpan GetSpan(string scenario, TimeSpan until) => Part?.Whole.GetSpan(scenario, until)
         ?? new LoadTimes(IndexesOf(scenario).SelectMany(index => GetMeasuredTimes(index, until).Periods)).Length;

@@ -52,9 +52,15 @@ internal sealed class RunOutcome(
     public List<DroneWork> Unreachable =>
         field ??= !started.IsLocal && Peers.Exists(drone => drone.HasGotThrough) ? Peers.FindAll(drone => drone.NeverConnected) : [];
 
-    /// <summary>Gets the drones that fell silent, unless all did. They may have been cut off from the target too.</summary>
-    public List<DroneWork> CutOff =>
-        field ??= !started.IsLocal && Drones.Exists(drone => !drone.IsLost) ? Drones.FindAll(drone => drone.IsLost) : [];
+    /// <summary>Gets the drones that worked on after their loss. They may have been cut off from the target too.</summary>
+    /// <remarks>A drone that was killed has reported nothing after it.</remarks>
+    public List<DroneWork> CutOff => field ??= started.IsLocal ? [] : Drones.FindAll(drone => drone.HasOutlivedLoss);
+
+    public List<LoadShortfall> Shortfalls => field ??= Facts.Shortfalls.Find(this);
+
+    /// <summary>Gets whether any of the planned load wasn't sent, or too much was delayed.</summary>
+    public bool LacksLoad => LacksDrones || Outages.All.Count > 0
+        || Shortfalls.Exists(load => load.Kind == ShortfallKind.Arrivals || Verdicts.VerdictRule.IsMissing(load, Plan.Limits));
 
     /// <summary>Gets the limits that drones met. One in the warm-up changes no figure, unless the run never got further.</summary>
     public List<MachineLimit> MachineLimits => field ??=
@@ -134,10 +140,6 @@ internal sealed class RunOutcome(
         _judged = Judged,
         _locations = _locations,
     };
-
-    /// <summary>Returns the run without the drones that never connected, and without what some others did after their loss.</summary>
-    public RunOutcome WithoutUnreachableAnd(List<DroneWork> lost, bool keepsErrors = true) => Without(Unreachable.Union(lost).ToDictionary(
-        drone => drone.Member, drone => Unreachable.Contains(drone) ? null : keepsErrors ? drone.BeforeLoss : drone.UpToLoss));
 
     /// <summary>Returns the run without what some members did after these snapshots, or, for null, at all.</summary>
     public RunOutcome Without(IReadOnlyDictionary<LedgerMember, Snapshot?> snapshots)

@@ -23,7 +23,7 @@ internal static class BacklogRules
         select new GrownBacklog(finished, asked, run.Plan.Scenarios.Length > 1, isOpaque)
         {
             Scenario = name,
-            WasOrcaBehind = run.ReportingFellBehind || run.Judged.Delays.Congestion.Prevails(run.Totals.Measured[scenario.Index]),
+            WasOrcaBehind = run.ReportingFellBehind || !run.Judged.Delays.KeptUp(run.Totals.Measured[scenario.Index]),
             Mention = Mention.Context,
             Advice = isOpaque && run.Plan.WarmUp == TimeSpan.Zero
                 ? new("warm-up-clients", "If a client library starts slowly, as EF Core does, give the plan a warmUp.")

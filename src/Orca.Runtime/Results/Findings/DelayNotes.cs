@@ -1,4 +1,3 @@
-using Orca.Plans;
 using Orca.Results.Facts;
 using Orca.Results.Text;
 using static Orca.Results.Text.Phrases;
@@ -11,19 +10,20 @@ internal static class DelayNotes
     /// <summary>The share of a p99 from which on the report mentions that it was the drones' own delay.</summary>
     private const double NotableDelay = 0.2;
 
-    private static readonly Statistic ActiveP99 = new(StatisticKind.Percentile) { Percentile = 99, OfActive = true };
+    /// <summary>The fewest samples for a p99 that is worth a note: ten of them are above it.</summary>
+    private const int FewestSamples = 1000;
 
     public static IEnumerable<RunFinding> OnOwnDelay(RunOutcome run)
     {
         var delays = run.Judged.Delays;
         foreach (var (index, work) in run.Totals.Measured.Index().Where(one => one.Item.Finished > 0 && !delays.KeptUp(one.Item)))
         {
-            var (name, p99) = (run.Plan.Scenarios[index].Name, TimeStatistics.Milliseconds(work.Active().ValueAt(99)));
-            var delay = Math.Min(p99, delays.EstimateDelay(ActiveP99, isResponse: true, work));
+            var (name, measured) = (run.Plan.Scenarios[index].Name, delays.Measure(work));
+            var (delay, p99) = (Math.Min(measured.Own, measured.Judged), measured.Judged);
             var limits = run.Thresholds.Where((_, i) => run.Plan.Thresholds[i].IsAbout(name)).ToList();
             var canMatter = limits.Count == 0
                 || limits.Exists(limit => limit.Unit == "ms" ? delay >= ThresholdResult.NotableShare * limit.Limit : limit.Unit == "/s");
-            if (delay >= NotableDelay * p99)
+            if (delay >= NotableDelay * p99 && (measured.IsSaturated || delays.CountSamples(work) >= FewestSamples))
             {
                 yield return new OwnDelay(delay, p99, Thinks: work.Thinking is not null, run.Planned[index].HasUsers, canMatter)
                 {

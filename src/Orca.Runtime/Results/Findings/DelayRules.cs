@@ -22,7 +22,7 @@ internal static class DelayRules
         from scenario in run.Plan.Scenarios.Index()
         let work = run.Totals.Measured[scenario.Index]
         where run.Planned[scenario.Index].HasUsers && run.Judged.Delays.SetThePace(work)
-            && !Congestion.HasPauses(scenario.Item, work, run.Totals.WarmUp[scenario.Index])
+            && !run.Judged.HasPauses(scenario.Index)
         select new GeneratorPaced(run.Judged.GetRate(scenario.Item.Name))
         {
             Scenario = scenario.Item.Name,

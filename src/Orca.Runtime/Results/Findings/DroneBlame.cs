@@ -24,7 +24,7 @@ internal sealed class DroneBlame(RunOutcome run, Judgement judged, Func<RunOutco
 
     public List<RunFinding> Assign()
     {
-        var troubles = DroneRules.FindTroubles(run).Take(MostTroubles).Select(one => (Trouble: one, Explained: ExplainOrExcuse(one)))
+        var troubles = DroneRules.FindTroubles(run).Take(MostTroubles).Select(one => (Trouble: one, Explained: ExplainOrDoubt(one)))
             .ToList();
 
         // The advice of the lead replaces all other advice, so it must be about all that failed.
@@ -32,24 +32,25 @@ internal sealed class DroneBlame(RunOutcome run, Judgement judged, Func<RunOutco
         var isLocated = _findings.TrueForAll(one => one is { IsReason: false } or EndedByThreshold
             or BrokenThreshold { Planned.Location: not null });
         var lead = isLocated || Unexplained.Any(finding => finding.IsReason) ? null
-            : troubles.Find(one => one is { Trouble.Excuse: null, Explained: Severity.Failed }).Trouble;
+            : troubles.Find(one => one is { Trouble.CastsDoubt: false, Explained: Severity.Failed }).Trouble;
         var named = troubles.Where(one => one.Explained is not null).SelectMany(one => one.Trouble.Drones).ToHashSet();
         var sides = troubles.Where(one => one.Explained is not null || (one.Trouble.IsNotable && !named.IsSupersetOf(one.Trouble.Drones)))
             .ToLookup(one => one.Explained is not null, one => Weigh(one.Trouble, one.Explained, one.Trouble == lead));
         return [.. sides[true], .. _findings.Select(AdviseOnLocalhost).Select(AdviseOnUnreachable), .. sides[false]];
     }
 
-    private static RunFinding Weigh(DroneTrouble trouble, Severity? explained, bool leads) => (explained, trouble.Excuse) switch
+    private static RunFinding Weigh(DroneTrouble trouble, Severity? explained, bool leads) => (explained, trouble.CastsDoubt) switch
     {
-        (null, null) => trouble is FailingDrones ? trouble with { Mention = Mention.Aside } : trouble with { Advice = null },
-        (Severity.Failed, not null) => trouble with { Severity = Severity.Invalid, Mention = Mention.Aside },
+        (null, false) => trouble is FailingDrones ? trouble with { Mention = Mention.Aside } : trouble with { Advice = null },
+        (Severity.Failed, true) => trouble with { Severity = Severity.Invalid, Mention = Mention.Aside },
         _ => trouble with { Severity = Severity.Warning, Cause = null, Mention = leads ? Mention.Lead : Mention.Aside },
     };
 
-    private Severity? ExplainOrExcuse(DroneTrouble trouble)
+    private Severity? ExplainOrDoubt(DroneTrouble trouble)
     {
         var explained = Explain(trouble);
-        return trouble.Excuse is { } excuse && judged.Violations.Exists(one => one.Excuse == excuse) ? Severity.Failed : explained;
+        var hasDoubts = trouble.CastsDoubt && judged.Violations.Exists(one => one.Trouble == GeneratorTrouble.CutOff);
+        return hasDoubts || trouble is UnreachableDrones ? Severity.Failed : explained;
     }
 
     /// <summary>Changes the findings that a trouble explains, and returns their highest severity; null if there are none.</summary>
@@ -57,7 +58,7 @@ internal sealed class DroneBlame(RunOutcome run, Judgement judged, Func<RunOutco
     {
         trouble.Work.ForEach(drone => _kept[drone.Member] = trouble.Keep(drone));
         var suspects = Unexplained.Where(finding => MayBeOfDrones(finding) && trouble.WorkBehind(finding).Any())
-            .Where(finding => trouble.CanCause(finding, run) && (trouble.Excuse is null || !finding.IsReason)).ToList();
+            .Where(finding => trouble.CanCause(finding, run) && (!trouble.CastsDoubt || !finding.IsReason)).ToList();
         if (suspects.Count == 0 || _kept.Values.Count(kept => kept is null) == run.Drones.Count)
         {
             return null;
@@ -99,7 +100,7 @@ internal sealed class DroneBlame(RunOutcome run, Judgement judged, Func<RunOutco
             return finding;
         }
 
-        return finding with { Advice = DroneRules.FindTrouble(run, Excuse.Unreachable).Advice };
+        return finding with { Advice = DroneRules.FindUnreachable(run).Advice };
 
         long CountErrors(List<DroneWork> drones) =>
             drones.SelectMany(drone => drone.Requests).Sum(http => http.CountErrors(kind => kind == cause.Kind));

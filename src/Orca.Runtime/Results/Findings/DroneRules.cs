@@ -39,8 +39,7 @@ internal static class DroneRules
             .Where(drone => !drone.NeverConnected && !(mayDiffer && drone.HasNote(ScenarioMeasurement.ProxyNote))).ToList();
         IEnumerable<DroneTrouble?> troubles =
         [
-            run.Unreachable.Count > 0 ? FindTrouble(run, Excuse.Unreachable) : null,
-            run.CutOff.Count > 0 ? FindTrouble(run, Excuse.CutOff) : null,
+            .. FindCutOff(run),
             .. failures[false].Select(found =>
                 new FailingDrones(found, "drone-failures", Severity.Note) { Advice = Qualify(CheckDrone, found) }),
             .. comparison.FindSlowTimes(alike).Select(found => new SlowDrones(found) { Advice = Qualify(CheckLink, found) }),
@@ -57,10 +56,21 @@ internal static class DroneRules
         }
     }
 
-    /// <summary>Returns the trouble of the drones that never connected, or of those that were cut off.</summary>
-    public static DroneTrouble FindTrouble(RunOutcome run, Excuse excuse) => excuse == Excuse.Unreachable
-        ? FindUnreachable(run)
-        : new CutOffDrones(run.CutOff) { Cause = InvalidCause.DroneLost, Advice = CheckLost };
+    /// <summary>Returns the drones that never connected, and those that worked on after their loss, if a violation is about them.</summary>
+    public static IEnumerable<DroneTrouble> FindCutOff(RunOutcome run, Violation? violation = null)
+    {
+        if (run.Unreachable.Exists(IsMeant))
+        {
+            yield return FindUnreachable(run);
+        }
+
+        if (run.CutOff.Exists(IsMeant))
+        {
+            yield return new CutOffDrones(run.CutOff) { Cause = InvalidCause.DroneLost, Advice = CheckLost };
+        }
+
+        bool IsMeant(DroneWork drone) => drone.IsIn(violation?.Planned?.Location);
+    }
 
     /// <summary>Names the drones that the leader left out because they couldn't connect.</summary>
     public static IEnumerable<RunFinding> AllDronesShouldConnect(RunOutcome run)
@@ -139,7 +149,7 @@ internal static class DroneRules
     private static Advice Qualify(Advice advice, Concentration found) => found.IsMajority ? advice : new(
         advice.Code, $"{advice} A periodic fault of the target can also hit only one drone. To tell, run without that drone.");
 
-    private static UnreachableDrones FindUnreachable(RunOutcome run)
+    public static UnreachableDrones FindUnreachable(RunOutcome run)
     {
         var (cut, first, others) = (run.Unreachable, run.Unreachable[0], run.Peers.FindAll(drone => drone.HasGotThrough));
         var cause = FailureCause.FindAmong([.. first.Requests], first.Measured(0)!);

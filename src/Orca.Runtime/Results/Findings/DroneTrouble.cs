@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Orca.Measurement;
 using Orca.Results.Facts;
 using Orca.Results.Text;
-using Orca.Results.Verdicts;
 using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
@@ -12,8 +11,8 @@ namespace Orca.Results.Findings;
 /// </summary>
 internal abstract record DroneTrouble(string Code, Severity Severity, List<DroneWork> Work) : RunFinding(Code, Severity)
 {
-    /// <summary>Gets the excuse that it words, or null if what it explains counts as ever.</summary>
-    public virtual Excuse? Excuse => null;
+    /// <summary>Gets whether it is a <see cref="GeneratorTrouble.CutOff"/>. What other troubles explain counts as ever.</summary>
+    public virtual bool CastsDoubt => false;
 
     /// <summary>Gets whether it is worth a remark if it explains nothing.</summary>
     public virtual bool IsNotable => true;
@@ -44,7 +43,7 @@ internal abstract record DroneTrouble(string Code, Severity Severity, List<Drone
 internal sealed record UnreachableDrones(List<DroneWork> Work, string Why, int Others, long OfOthers)
     : DroneTrouble("drone-unreachable", Severity.Warning, Work)
 {
-    public override Excuse? Excuse => Verdicts.Excuse.Unreachable;
+    public override bool CastsDoubt => true;
 
     public override (string, double?)[] Values => [("failed", Requests.Count), ("failedOnOthers", OfOthers)];
 
@@ -55,7 +54,7 @@ internal sealed record UnreachableDrones(List<DroneWork> Work, string Why, int O
 /// <summary>Drones that were lost. Whatever cut them off from Redis may have cut them off from the target too.</summary>
 internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble("drone-lost", Severity.Warning, Work)
 {
-    public override Excuse? Excuse => Verdicts.Excuse.CutOff;
+    public override bool CastsDoubt => true;
 
     /// <remarks><see cref="DroneRules.NameLostDrones"/> names them in any case.</remarks>
     public override bool IsNotable => false;

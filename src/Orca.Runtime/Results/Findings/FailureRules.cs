@@ -16,17 +16,17 @@ internal static class FailureRules
     public static IEnumerable<RunFinding> FewIterationsMayFail(RunOutcome run, Judgement judged)
     {
         var delays = run.Judged.Delays;
-        var failed = run.Failed.ToLookup(work => ViolationOf(work) is { Excuse: not Excuse.LostRows } || ExplainsThreshold(work));
+        var failed = run.Failed.ToLookup(work => ViolationOf(work) is { Gap: not DataGap.LostRows } || ExplainsThreshold(work));
         var causes = failed[true].Select(work => (Work: work, Cause: work.Explain(delays.LostDrone ? DroneDelays.NoRowLeft : null)))
             .GroupBy(found => (found.Cause.Kind, found.Cause.Where, Scenario: found.Cause.Request is null ? found.Work.Index : -1,
-                ViolationOf(found.Work)?.Excuse))
+                ViolationOf(found.Work)?.Trouble))
             .OrderByDescending(group => group.Sum(found => found.Work.Iterations.Count));
         foreach (var group in causes)
         {
             yield return Merge(run, [.. group]) with { Violation = ViolationOf(group.First().Work) };
         }
 
-        foreach (var work in run.Failed.Where(work => failed[false].Contains(work) || ViolationOf(work)?.Excuse is not null
+        foreach (var work in run.Failed.Where(work => failed[false].Contains(work) || ViolationOf(work) is { IsInDoubt: true }
             || judged.Find(Rule.StraysFailed, work.Name) is not null))
         {
             var (overLimit, strays) = (work.FindOverLimit(), judged.Find(Rule.StraysFailed, work.Name));
@@ -42,7 +42,7 @@ internal static class FailureRules
                 };
             }
 
-            if (ViolationOf(work) is { Excuse: Excuse.LostRows } lost)
+            if (ViolationOf(work) is { Gap: DataGap.LostRows } lost)
             {
                 var withoutRows = delays.CountWithoutRows(work.Work.Errors);
                 yield return new LostRows(withoutRows, work.Work.Finished) { Scenario = work.Name, Violation = lost };
@@ -76,7 +76,7 @@ internal static class FailureRules
     /// <summary>A retry hides an error from the test, but the target has still made it.</summary>
     public static IEnumerable<RunFinding> ExplainRetries(RunOutcome run, Judgement judged) =>
         from work in run.Failed
-        where judged.Find(Rule.IterationsFailed, work.Name) is { Excuse: null }
+        where judged.Find(Rule.IterationsFailed, work.Name) is { IsInDoubt: false }
         where WereRetriedErrors(work, work.Explain(null))
         let threshold = SuggestedThreshold.ToAllow(run, work.Name, "http.errors")
         where threshold is not null

@@ -6,7 +6,7 @@ namespace Orca.Results.Findings;
 /// <summary>Says what was found in a run. The <see cref="Judgement"/> is made by then, and nothing here changes it.</summary>
 /// <remarks>
 /// 1. Each rule words its violations, and adds warnings. 2. <see cref="DroneBlame"/>: what only some drones had is named as theirs.
-/// 3. <see cref="Blame"/> words the excuses. 4. <see cref="Ranking"/>: the decisive finding comes first, and nothing is said twice.
+/// 3. <see cref="Blame"/> words the doubts. 4. <see cref="Ranking"/>: the decisive finding comes first, and nothing is said twice.
 /// </remarks>
 internal static class FindingRules
 {

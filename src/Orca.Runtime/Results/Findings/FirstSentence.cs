@@ -27,15 +27,20 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
     private RunSentence WriteReason(RunFinding first, List<RunFinding> others)
     {
+        // The target may well have broken a threshold that is in doubt, so that comes before the drones' trouble.
+        var isTrouble = first.Severity == Severity.Invalid && first.Violation?.Facts is null;
+        var broken = isTrouble ? others.OfType<UndecidedThreshold>().FirstOrDefault(threshold => threshold.IsBroken) : null;
+        others = others.FindAll(other => other != broken);
         var (lead, context) = (Find(Mention.Lead), Find(Mention.Context));
         RunFinding?[] order = first.Threshold is null ? [lead, first, context] : [lead, context, first];
         var told = order.OfType<RunFinding>().ToList();
         var requests = others.OfType<FailedRequests>().FirstOrDefault(other => other.Mention == Mention.OtherRequests);
         var words = told.Select(one => one == context ? (Text: one.Describe(), Effect: null) : one.Word())
             .SelectMany(one => new[] { one.Text, one.Effect }).ToList();
+        words = broken is null ? words : [broken.DescribeValue(), .. words];
         var asides = DescribeAsides(
             others.Where(other => other.Code != first.Code && (other is not FullMachine || first.Because is not LateDrones)));
-        var effect = Join([.. words.Skip(1), DescribeThresholds(first, others), requests?.DescribeBeside(first), asides]);
+        var effect = Join([.. words.Skip(1), DescribeThresholds(broken ?? first, others), requests?.DescribeBeside(first), asides]);
         var request = first.Requests.First ?? (first is FailedIterations ? FailedRequest.From(run.Judged.Swarm.Starting?.Request) : null);
         return Advise(new(words[0]!) { Code = told[0].Code, Effect = effect, Request = request }, (lead ?? first).Advice);
 

@@ -221,9 +221,9 @@ internal abstract record Shortfall(string Code) : RunFinding(Code, Severity.Fail
     protected virtual string FaultOfTarget => "The target was too slow";
 
     public override string Describe() =>
-        IsOfDrones ? $"{Capitalize(What)}." : $"{(Limit == LimitOwner.Test ? Fault ?? FaultOfTest : FaultOfTarget)}: {What}.";
-
-    public override (string Text, string? Effect) Word() => Because?.MayExplain($"{What}.") ?? base.Word();
+        IsOfDrones || (Violation is { IsInDoubt: true } && Limit != LimitOwner.Test)
+            ? $"{Capitalize(What)}."
+            : $"{(Limit == LimitOwner.Test ? Fault ?? FaultOfTest : FaultOfTarget)}: {What}.";
 }
 
 internal sealed record DroppedArrivals(long Dropped, long Due, int Users) : Shortfall("arrivals-dropped")
@@ -304,8 +304,6 @@ internal sealed record NothingMeasured(bool HasWarmUp) : RunFinding("nothing-mea
 {
     public override string Describe() =>
         $"Nothing was measured: {(HasWarmUp ? "all iterations began during the warm-up" : "no iteration was started")}.";
-
-    public override (string Text, string? Effect) Word() => Because?.MayExplain("nothing was measured.") ?? base.Word();
 
     public override bool YieldsTo(RunFinding earlier) => earlier.IsReason;
 }

@@ -39,7 +39,7 @@ internal static class PartRules
     public static IEnumerable<RunFinding> OnceAllRequestsMustSucceed(RunOutcome run, Judgement judged) =>
         from failed in run.Failed
         let violation = judged.Find(Rule.RequestsFailedOnce, failed.Name)
-        where violation is not null && FailureRules.FewIterationsMayFail(run, judged).All(other => other.Violation?.Excuse is not null)
+        where violation is not null && FailureRules.FewIterationsMayFail(run, judged).All(other => other.Violation is { IsInDoubt: true })
         let finding = FailedRequests.Among([.. failed.Work.Requests], failed.Work)
         where finding is not null
         select finding with

@@ -19,7 +19,8 @@ internal static class Ranking
 
         var hasPassed = !kept.Exists(finding => finding.IsReason);
         var ranked = kept.Where(finding => !hasPassed || finding is not OwnDelay { CanMatter: false })
-            .OrderByDescending(finding => (finding.Severity == Severity.Aborted, finding is MetLimit, finding.Severity)).ToList();
+            .OrderByDescending(finding => (finding.Severity == Severity.Aborted, finding is MetLimit, finding.Severity))
+            .ThenBy(IsOfEarlyEnd).ToList();
         var firstLate = ranked.FindIndex(finding => finding.Because is LateDrones);
         HashSet<Advice> given = [];
         return
@@ -43,7 +44,10 @@ internal static class Ranking
         };
     }
 
-    // What failed a run must not hide behind an excused finding.
+    // The limit that ended the run says more than the amounts that it left too low.
+    private static bool IsOfEarlyEnd(RunFinding finding) => finding is { Violation.Trouble: GeneratorTrouble.MissingLoad, Because: null };
+
+    // What failed a run must not hide behind a finding that is in doubt.
     private static bool Yields(RunFinding finding, RunFinding earlier) =>
         finding.YieldsTo(earlier) && (finding.Severity != Severity.Failed || earlier.Severity >= Severity.Failed);
 

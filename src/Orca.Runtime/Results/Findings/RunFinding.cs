@@ -37,10 +37,6 @@ internal abstract record RunFinding(string Code, Severity Severity)
     /// <summary>Gets the violation that it words, or null.</summary>
     public Violation? Violation { get; init; }
 
-    /// <summary>Gets the scenario whose users only waited for an answer, if they can have done so inside a drone.</summary>
-    public string? UnansweredIn =>
-        Violation is { Excuse: Excuse.Swamped, Planned: null, Rule: not Rule.NothingMeasured } ? Violation.Scenario : null;
-
     /// <summary>Gets the fault of the swarm that explains it. <see cref="Blame"/> sets it.</summary>
     public SwarmFault? Because { get; init; }
 
@@ -57,13 +53,10 @@ internal abstract record RunFinding(string Code, Severity Severity)
     public abstract string Describe();
 
     /// <summary>Words it as what happened, and what followed from that.</summary>
-    public virtual (string Text, string? Effect) Word() => Because is { } fault && UnansweredIn is { } scenario
-        ? fault.MayExplain($"users of '{scenario}' got no response.")
-        : (Describe(), null);
+    public virtual (string Text, string? Effect) Word() => (Describe(), Because?.DescribeAsCause());
 
     /// <summary>Returns whether the finding of an earlier rule says enough, so that this one is left out.</summary>
-    public virtual bool YieldsTo(RunFinding earlier) =>
-        this is { UnansweredIn: not null, Because: not null } && earlier.Because is LateDrones && earlier.Scenario == Scenario;
+    public virtual bool YieldsTo(RunFinding earlier) => false;
 
     public VerdictReason ToReason()
     {

@@ -18,7 +18,7 @@ internal static class StartRules
 
     private static RunFinding Create(RunOutcome run, StartWork starts, Violation? violation)
     {
-        if (violation is { Excuse: Excuse.LostRows })
+        if (violation is { Gap: DataGap.LostRows })
         {
             return new LostRows(starts.Failed, Iterations: null) { Violation = violation };
         }

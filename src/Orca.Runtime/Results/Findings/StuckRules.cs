@@ -20,7 +20,7 @@ internal static class StuckRules
         foreach (var stuck in run.Judged.Stuck)
         {
             var violation = judged.Find(Rule.StuckUsers, stuck.Scenario);
-            var breaksThreshold = judged.Violations.Exists(one => one is { Excuse: null, Planned: { Location: null } limit }
+            var breaksThreshold = judged.Violations.Exists(one => one is { IsInDoubt: false, Planned: { Location: null } limit }
                 && limit.Statistic.Kind == StatisticKind.Stuck && limit.IsAbout(stuck.Scenario) && stuck.Share >= limit.Value);
             var finding = new StuckWork(stuck)
             {

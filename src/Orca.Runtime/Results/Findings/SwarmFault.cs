@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Orca.Measurement;
 using Orca.Results.Facts;
+using Orca.Results.Verdicts;
 using static Orca.Results.Text.Phrases;
 
 namespace Orca.Results.Findings;
@@ -12,7 +14,8 @@ internal abstract record SwarmFault(string Code, InvalidCause Cause, Advice Advi
 
     public virtual (string Text, string? Effect) Explain(string effect) => ($"{Describe()}, so {effect}", null);
 
-    public virtual (string Text, string? Effect) MayExplain(string effect) => ($"{Describe()}, which may be why {effect}", null);
+    /// <summary>Returns the sentence that follows a broken limit, or null if an earlier finding has it.</summary>
+    public virtual string? DescribeAsCause() => $"{Describe()}, which may be why.";
 }
 
 internal sealed record LostDrones(ImmutableArray<string> Drones, Advice Advice)
@@ -64,7 +67,14 @@ internal sealed record LateDrones(string Why, Advice Advice) : SwarmFault("drone
     /// <summary>Gets whether an earlier finding of the report says why.</summary>
     public bool IsTold { get; init; }
 
-    public static LateDrones InStarts { get; } = new("The drones were congested while their users started.", DroneDelays.RampUsers);
+    /// <summary>Says why the drones were busy. If they kept up with the load, they were so only while their users started.</summary>
+    public static LateDrones Of(RunOutcome run, Violation violation)
+    {
+        var (delays, facts) = (violation.FindWork(run).Delays, violation.Facts!.Delay!);
+        var isOfStarts = !facts.IsSaturated && facts.Own > delays.Measure(violation.FindSet(run), facts.Judged, share: 0).Own
+            && violation.FindSet(run).Steps.ContainsKey(StepMeasurement.StartUser);
+        return isOfStarts ? new("The drones were busy while their users started.", DroneDelays.RampUsers) : Of(run);
+    }
 
     public static LateDrones Of(RunOutcome run)
     {
@@ -74,9 +84,7 @@ internal sealed record LateDrones(string Why, Advice Advice) : SwarmFault("drone
 
     public override string Describe() => Why;
 
-    public override (string Text, string? Effect) Explain(string effect) => After($"So {effect}");
+    public override (string Text, string? Effect) Explain(string effect) => IsTold ? ($"So {effect}", null) : (Why, $"So {effect}");
 
-    public override (string Text, string? Effect) MayExplain(string effect) => After($"This may be why {effect}");
-
-    private (string Text, string? Effect) After(string effect) => IsTold ? (effect, null) : (Why, effect);
+    public override string? DescribeAsCause() => IsTold ? null : $"Orca may be the cause. {Why}";
 }

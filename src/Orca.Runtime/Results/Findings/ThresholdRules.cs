@@ -17,7 +17,7 @@ internal static class ThresholdRules
         foreach (var (violation, result) in judged.Thresholds.Zip(run.Thresholds).Where(one => judged.Violations.Contains(one.First)))
         {
             var planned = violation.Planned!;
-            var advice = result.Undecided ? null : ThresholdAdvice.For(planned, result, WorkBehind(run, planned, result));
+            var advice = result.Undecided ? null : ThresholdAdvice.For(planned, result, run.Judged);
             RunFinding finding = result.Undecided ? new UndecidedThreshold(planned, result) : new BrokenThreshold(planned, result);
             var subject = advice?.Subject ?? planned.Step;
             yield return finding with { Violation = violation, Threshold = result.Text, Subject = subject, Advice = advice };
@@ -49,10 +49,6 @@ internal static class ThresholdRules
             yield return new FullMachine(inUse) { Mention = Mention.Aside };
         }
     }
-
-    // A time can be too long only without the quick failures of drones that never connected.
-    private static JudgedWork WorkBehind(RunOutcome run, Threshold planned, ThresholdResult result) =>
-        !result.EndedRun && ThresholdJudge.Judge(planned, run.Judged).Passed ? run.WithoutUnreachableAnd([]).Judged : run.Judged;
 }
 
 internal sealed record BrokenThreshold(Threshold Planned, ThresholdResult Result) : RunFinding("threshold-failed", Severity.Failed)
@@ -88,11 +84,19 @@ internal sealed record UndecidedThreshold(Threshold Planned, ThresholdResult Res
 {
     public override (string, double?)[] Values => [("value", Result.Value), ("limit", Result.Limit)];
 
+    /// <summary>Gets whether its value is known to be beyond its limit, and only a trouble of the drones keeps it from failing.</summary>
+    public bool IsBroken =>
+        Violation!.Trouble is not null && Result is { Value: not null } and ({ Unknown: false } or { IsBrokenAnyway: true });
+
+    public string DescribeValue() => $"'{Result.Text}' is undecided: it {ThresholdJudge.Was(Result)}.";
+
+    // The result already says that the drones may be the cause.
+    public override (string Text, string? Effect) Word() =>
+        Because is LateDrones late ? (Describe(), late.IsTold ? null : late.Why) : base.Word();
+
     public override string Describe() => Result.Value is null || Limit == LimitOwner.Generator
         ? $"'{Result.Text}' is undecided. {Result.Reason}"
         : $"'{Result.Text}' is undecided: it {Result.Predicate}";
-
-    public override (string Text, string? Effect) Word() => Because?.Explain(Describe()) ?? base.Word();
 }
 
 internal sealed record EndedByThreshold() : RunFinding("ended-by-threshold", Severity.Failed)

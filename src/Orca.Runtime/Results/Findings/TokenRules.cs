@@ -69,7 +69,7 @@ internal static class TokenRules
     public static IEnumerable<RunFinding> ProviderShouldUseTls(RunOutcome run) =>
         HttpAuth.FindWarnings(run.Plan).Select(text => new PlainFinding("provider-without-tls", Severity.Warning, text));
 
-    private static bool IsOfFailures(Violation violation) => violation is { Excuse: null }
+    private static bool IsOfFailures(Violation violation) => violation is { IsInDoubt: false }
         and ({ Rule: Rule.IterationsFailed or Rule.StraysFailed or Rule.RequestsFailedOnce or Rule.StartsFailed }
             or { Planned: { CountsFailures: true } or { Statistic.Kind: StatisticKind.HttpErrors } });
 

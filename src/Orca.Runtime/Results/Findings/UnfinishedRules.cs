@@ -67,9 +67,6 @@ internal sealed record UnfinishedJobs(UnfinishedPolls Polls) : RunFinding("polls
 
     public override string Describe() => $"{Say(Polls, Scenario)}.";
 
-    public override (string Text, string? Effect) Word() =>
-        Because?.MayExplain($"no job that '{Scenario}' polled in step '{Polls.Step}' finished.") ?? base.Word();
-
     public override bool YieldsTo(RunFinding earlier) => earlier.Scenario == Scenario
         && (earlier is StuckWork { IsReason: true } ? earlier.Subject == Subject : earlier is FailedIterations && Polls.TimedOut > 0);
 }

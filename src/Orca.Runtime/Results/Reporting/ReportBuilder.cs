@@ -43,6 +43,7 @@ internal static class ReportBuilder
             Verdict = judgement.Verdict,
             ExitCode = judgement.ExitCode,
             Reasons = reasons,
+            Facts = judgement.Facts,
             Remarks = [.. findings.Where(finding => !finding.IsReason).Select(finding => finding.ToReason())],
             Notes = [.. notes.Select(note => note.Describe()), .. run.Series.Limit.Notes],
             Announced = run.Started.Announced,

@@ -306,7 +306,7 @@ internal sealed class RunLedger
         {
             Changes = [.. _changes.Where(change => change.IsByHand && (ending.IsProvisional || change.From < ending.RunTime))],
         };
-        return ReportBuilder.Build(outcome, ThresholdJudge.RevealHidden(outcome, CheckThresholdsAtEnd(outcome)), last);
+        return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
     }
 
     /// <summary>A target that takes no connection ends the run within three intervals, unless a threshold still allows for that.</summary>
@@ -382,11 +382,11 @@ internal sealed class RunLedger
 
         var soFar = new RunEnding { EndTime = _started.StartTime + at, RunTime = at, IsProvisional = true };
         var run = new RunOutcome(_started, soFar, _series.ClosedWork, _planned, _series, [.. _members.Values], _events);
-        var (work, excuses, blame) = (run.Judged, new Excuses(run), new Blame(run));
+        var (work, blame) = (run.Judged, new Blame(run));
         var results = ImmutableArray.CreateBuilder<ThresholdResult>(_started.Plan.Thresholds.Length);
         foreach (var threshold in _started.Plan.Thresholds)
         {
-            var result = blame.Word(excuses.AddSoFar(Violation.Of(threshold, ThresholdJudge.Judge(threshold, work))));
+            var result = blame.Word(Judgement.WeighSoFar(run, Violation.Of(threshold, ThresholdJudge.Judge(threshold, work))));
 
             // A percentile of few samples is often too high at first.
             var isBroken = ThresholdJudge.IsBrokenEarly(threshold, result) && !ThresholdJudge.CanStillBeReached(threshold, result, work);

@@ -54,11 +54,6 @@ internal static class StageThresholds
         return work.Until <= stage.Period.To + (2 * slowest);
     }
 
-    /// <summary>Gets the share of the scenario's finished iterations that a threshold is about: 1 unless it names a stage.</summary>
-    public static double GetShare(Threshold threshold, JudgedWork work) => work.FindStage(threshold) is { } stage
-        ? Math.Min(1, (double)stage.Measured.Response.Count / Math.Max(1, work.FindScenario(threshold.Scenario)!.Finished))
-        : 1;
-
     /// <summary>Gets the share of a stage's work without a time, as a multiple of its scenario's share: 1 without a stage.</summary>
     public static double WeighUnknown(Threshold threshold, JudgedWork work) =>
         work.FindStage(threshold) is { } stage && work.UnknownShare(threshold.Scenario) is > 0 and var ofScenario

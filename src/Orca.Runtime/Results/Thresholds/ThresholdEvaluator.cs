@@ -238,21 +238,9 @@ internal static class ThresholdEvaluator
             StatisticKind.Max => Percentile(threshold, times, 100, 1e6, "ms") with { Few = false },
             _ => Percentile(threshold, times, statistic.Percentile, 1e6, "ms"),
         };
-        return reading with { Times = times.Count };
-    }
-
-    /// <summary>Returns the share of the finished work that a time is about, such as that of <c>ok.p95</c> or of the first byte.</summary>
-    public static double ShareOfTimes(Threshold threshold, JudgedWork work)
-    {
-        var time = threshold.Statistic;
-        if (time is { Ok: null, OfRequests: not RequestFigure.FirstByte })
-        {
-            return 1;
-        }
-
-        var ofAll = time with { Ok = null, OfRequests = time.OfRequests is null ? null : RequestFigure.Total };
-        var (own, all) = (Read(threshold, work).Times, Read(threshold with { Statistic = ofAll }, work).Times);
-        return own > 0 && own < all ? (double)own / all : 1;
+        var allowed = (long)Math.Round(times.Count * (100 - (reading.Percentile ?? 100)) / 100, MidpointRounding.ToZero);
+        var excess = Math.Max(0, times.CountAbove((long)Math.Min(threshold.Value * 1e6, HistogramLayout.Highest)) - allowed);
+        return reading with { Times = times.Count, Excess = excess };
     }
 
     private static ThresholdReading Percentile(Threshold threshold, Histogram times, double percentile, double scale, string unit) =>
@@ -354,6 +342,9 @@ internal sealed record ThresholdReading(double? Value, string Unit)
 
     /// <summary>For a time, from how many it comes.</summary>
     public long Times { get; init; }
+
+    /// <inheritdoc cref="ThresholdResult.Excess"/>
+    public long? Excess { get; init; }
 
     /// <summary>For a statistic of requests, the share of them that has no such time.</summary>
     public double Untimed { get; init; }

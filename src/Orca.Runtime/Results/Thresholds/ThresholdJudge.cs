@@ -33,6 +33,8 @@ internal static class ThresholdJudge
             Unit = reading.Unit,
             Few = reading.Few,
             Note = reading.Note,
+            Times = reading.Times,
+            Excess = reading.Excess,
         };
         if (reading.Value is not { } value)
         {
@@ -42,10 +44,15 @@ internal static class ThresholdJudge
         // A limit such as 40/min is rounded to millionths per second.
         value = reading.Unit == "/s" && Math.Abs(value - limit) <= 0.5 / PlanLimits.MicrosPerUnit ? limit : value;
         result = result with { Value = value, Margin = GetMargin(threshold, value, limit) };
-        if (reading.Percentile is { } percentile && UnknownShare(threshold, reading, work, ofTarget: false) is var unknown
+        if (reading.Percentile is { } percentile && UnknownShare(threshold, reading, work) is var unknown
             && IsUnknown(percentile, unknown))
         {
             var gap = $"{Figures.Beside(100 * unknown, 100 - percentile, "%").Value} of the work was dropped, missed, interrupted, or lost";
+            if (IsBrokenAnyway(threshold, reading, unknown))
+            {
+                return result.Saying($"{Was(result)}, and {gap}.") with { Unknown = true, IsBrokenAnyway = true };
+            }
+
             var highest = Figures.Beside(100 * (1 - unknown), percentile, "").Value;
             return result.Saying($"is unknown, because {gap}. No percentile above {highest} is known.") with { Unknown = true };
         }
@@ -60,44 +67,31 @@ internal static class ThresholdJudge
     public static RunOutcome JudgeRest(RunOutcome rest) => rest.With(
         [.. rest.Plan.Thresholds.Select(one => Judge(IsEmptied(rest, one) ? one with { Location = null } : one, rest.Judged))]);
 
-    /// <summary>A time must also hold without the drones that never connected, because their quick failures lower it.</summary>
-    public static ImmutableArray<ThresholdResult> RevealHidden(RunOutcome run, ImmutableArray<ThresholdResult> results)
-    {
-        if (run.Unreachable.Count == 0)
-        {
-            return results;
-        }
-
-        var rest = run.WithoutUnreachableAnd([]);
-        return [.. run.Plan.Thresholds.Zip(results, Reveal)];
-
-        ThresholdResult Reveal(Threshold planned, ThresholdResult result) => result is { Passed: true, Unit: "ms" }
-            && Judge(planned, rest.Judged) is { Passed: false, Value: not null, Unknown: false } hidden
-                ? hidden.Adding($"That is without the quick failures of {Phrases.Names(DroneWork.NamesOf(run.Unreachable))}.")
-                : result;
-    }
-
-    /// <summary>Whether an unknown percentile stays so without the work that the drones dropped, missed, or lost.</summary>
+    /// <summary>Whether an unknown percentile stays so without the iterations that were canceled in think time.</summary>
     /// <param name="threshold">The threshold.</param>
     /// <param name="work">The work of its location.</param>
-    /// <param name="withoutThinking">Whether to leave out iterations that were canceled in think time too.</param>
-    public static bool StaysUnknown(Threshold threshold, JudgedWork work, bool withoutThinking)
+    public static bool StaysUnknownWithoutThinking(Threshold threshold, JudgedWork work)
     {
         var set = work.FindScenario(threshold.Scenario)!;
-        var thinking = withoutThinking && SubjectOf(threshold, work).Kind == Counted.Iterations
+        var thinking = SubjectOf(threshold, work).Kind == Counted.Iterations
             ? StageThresholds.WeighUnknown(threshold, work) * set.InterruptedThinking / Math.Max(1, set.Started + set.Dropped + set.Missed)
             : 0;
         var reading = ThresholdEvaluator.Read(threshold, work);
-        return IsUnknown(reading.Percentile ?? 100, UnknownShare(threshold, reading, work, ofTarget: true) - thinking);
+        return IsUnknown(reading.Percentile ?? 100, UnknownShare(threshold, reading, work) - thinking);
     }
+
+    /// <summary>Whether an upper limit on a time is broken even if all work without a time was quick.</summary>
+    private static bool IsBrokenAnyway(Threshold threshold, ThresholdReading reading, double unknownShare) =>
+        threshold is { Operator: "<" or "<=", Statistic.Kind: StatisticKind.Percentile or StatisticKind.Max } && reading.Times > 0
+        && reading.Excess > (1 - (reading.Percentile!.Value / 100)) * reading.Times * unknownShare / (1 - unknownShare);
 
     private static bool IsEmptied(RunOutcome rest, Threshold threshold) =>
         threshold.Location is { } name && rest.Locations.Contains(name) && rest.In(name).Totals.IsEmpty;
 
-    private static double UnknownShare(Threshold threshold, ThresholdReading reading, JudgedWork work, bool ofTarget)
+    private static double UnknownShare(Threshold threshold, ThresholdReading reading, JudgedWork work)
     {
         var (kind, name) = SubjectOf(threshold, work);
-        var share = StageThresholds.WeighUnknown(threshold, work) * work.UnknownShare(threshold.Scenario, kind, name, ofTarget);
+        var share = StageThresholds.WeighUnknown(threshold, work) * work.UnknownShare(threshold.Scenario, kind, name);
         return share + reading.Untimed - (share * reading.Untimed);
     }
 

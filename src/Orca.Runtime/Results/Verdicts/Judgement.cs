@@ -2,45 +2,38 @@ using Orca.Results.Facts;
 
 namespace Orca.Results.Verdicts;
 
-/// <summary>Decides the verdict of a run, from its facts alone. Findings, advice, and the first sentence come afterwards.</summary>
+/// <summary>Collects the facts of a run, and applies the <see cref="VerdictRule"/>. Findings and advice come afterwards.</summary>
 internal sealed class Judgement
 {
     private readonly RunOutcome _run;
 
     public Judgement(RunOutcome run)
     {
-        var excuses = new Excuses(run);
         _run = run;
-        Thresholds = [.. run.Plan.Thresholds.Zip(run.Thresholds, Violation.Of).Select(excuses.AddTo)];
-        Violations = [.. Rules.Check(run).Select(excuses.AddTo), .. Thresholds.Where(one => Rules.Counts(run, one))];
+        Thresholds = [.. run.Plan.Thresholds.Zip(run.Thresholds, Violation.Of).Select(one => Weigh(run, one))];
+        Violations =
+        [
+            .. Rules.Check(run).Select(one => Weigh(run, one)),
+            .. Thresholds.Where(one => Rules.Counts(run, one)),
+        ];
+        Facts = new()
+        {
+            Broken = [.. Violations.Select(one => one.Facts).OfType<ViolatedLimit>()],
+            Shortfalls = [.. run.Shortfalls],
+            Incidents = [.. FindIncidents(run)],
+            Limits = run.Plan.Limits,
+        };
     }
 
-    /// <summary>Gets each threshold of the plan with its excuse, also if it is no violation.</summary>
+    /// <summary>Gets each threshold of the plan, also if it is no violation.</summary>
     public List<Violation> Thresholds { get; }
 
     public List<Violation> Violations { get; }
 
-    public Verdict Verdict
-    {
-        get
-        {
-            // A threshold that ends the load is a violation, and no abort.
-            if (_run.Ending is { Aborted: not null } or { Interrupted: true })
-            {
-                return Verdict.Aborted;
-            }
+    public VerdictFacts Facts { get; }
 
-            if (Violations.Exists(violation => violation.Excuse is null))
-            {
-                return Verdict.Failed;
-            }
-
-            // Missing load is a violation that always has an excuse.
-            var isSpoiled = _run.MachineLimits.Count > 0 || _run.Ending.GaveUp.Count > 0 || _run.Judged.Swarm.Tokens?.Lapsed > 0
-                || UnseenTarget.WasMissed(_run) || UnseenTarget.WasSilent(_run) || UnseenTarget.FindUnwatched(_run).Any();
-            return Violations.Count > 0 || isSpoiled ? Verdict.Invalid : Verdict.Passed;
-        }
-    }
+    // A threshold that ends the load is a violation, and no abort.
+    public Verdict Verdict => _run.Ending is { Aborted: not null } or { Interrupted: true } ? Verdict.Aborted : VerdictRule.Decide(Facts);
 
     public int ExitCode => Verdict switch
     {
@@ -50,6 +43,43 @@ internal sealed class Judgement
         _ => Orca.ExitCode.Passed,
     };
 
+    /// <summary>Weighs a threshold while the load runs. If it is in doubt, it doesn't end the run.</summary>
+    /// <remarks>Failures end the run whatever has caused them, because they don't go away as the delays of a busy moment do.</remarks>
+    public static Violation WeighSoFar(RunOutcome run, Violation threshold) =>
+        Weigh(run, threshold) is var weighed && weighed.Facts?.Type is LimitType.Failures or LimitType.Observation ? threshold : weighed;
+
     public Violation? Find(Rule rule, string scenario = JudgedWork.SwarmName) =>
         Violations.Find(violation => violation.Rule == rule && violation.Scenario == scenario);
+
+    private static Violation Weigh(RunOutcome run, Violation one)
+    {
+        if (one.Rule is Rule.ArrivalsMissing or Rule.UserTimeMissing or Rule.LoadDelayed)
+        {
+            return one with { Trouble = GeneratorTrouble.MissingLoad };
+        }
+
+        one = one with { Gap = new DataGaps(run, one).Find() };
+        if (one is { Rule: Rule.ThresholdHeld, Gap: null })
+        {
+            return one;
+        }
+
+        var facts = new LimitFacts(run, one).Collect();
+        return one with { Facts = facts, Trouble = VerdictRule.FindTrouble(facts, run.Plan.Limits) };
+    }
+
+    private static IEnumerable<string> FindIncidents(RunOutcome run)
+    {
+        (string Code, bool HasHappened)[] incidents =
+        [
+            ("generator-limit", run.MachineLimits.Count > 0),
+            ("drones-gave-up", run.Ending.GaveUp.Count > 0),
+            ("drone-unreachable", run.Unreachable.Count > 0),
+            ("token-missing", run.Judged.Swarm.Tokens?.Lapsed > 0),
+            ("target-unused", UnseenTarget.WasMissed(run)),
+            ("target-silent", UnseenTarget.WasSilent(run)),
+            ("clients-unwatched", UnseenTarget.FindUnwatched(run).Any()),
+        ];
+        return incidents.Where(incident => incident.HasHappened).Select(incident => incident.Code);
+    }
 }

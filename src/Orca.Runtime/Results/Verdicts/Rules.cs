@@ -9,11 +9,8 @@ namespace Orca.Results.Verdicts;
 /// <summary>The rules that a run must keep, as docs/reference/how-it-measures.md lists them. They don't ask who is to blame.</summary>
 internal sealed class Rules(RunOutcome run, int scenario)
 {
-    /// <summary>The fewest missing arrivals or iterations that make a run invalid, unless most arrivals are missing.</summary>
-    private const int FewestUndelivered = 10;
-
-    /// <summary>By how much users may exceed the limit on missing load by waiting for a thread, as they do if all begin at once.</summary>
-    private const int RoomForBursts = 5;
+    /// <summary>The fewest iterations whose loss lets a few failed starts fail the run.</summary>
+    private const int FewIterations = 10;
 
     private readonly string _name = run.Plan.Scenarios[scenario].Name;
     private readonly ScenarioCompleteness _load = run.Judged.GetLoad(scenario);
@@ -21,8 +18,6 @@ internal sealed class Rules(RunOutcome run, int scenario)
     private readonly StartWork _starts = new(run, scenario);
 
     private ValidityLimits Limits => run.Plan.Limits;
-
-    private TimeSpan MissingUserTime => _load.UserTimePlanned - _load.UserTime;
 
     /// <summary>Returns the violations of all rules but the thresholds.</summary>
     public static IEnumerable<Violation> Check(RunOutcome run) => !run.Ending.Started ? [] :
@@ -36,7 +31,7 @@ internal sealed class Rules(RunOutcome run, int scenario)
 
     /// <summary>Returns whether a threshold is a violation: it is broken or in doubt, and its time has come.</summary>
     public static bool Counts(RunOutcome run, Violation threshold) => run.Ending.Started
-        && (threshold.Rule == Rule.ThresholdBroken || threshold.Excuse is not null) && !IsOpen(run, threshold.Planned!, threshold.Result!)
+        && (threshold.Rule == Rule.ThresholdBroken || threshold.IsInDoubt) && !IsOpen(run, threshold.Planned!, threshold.Result!)
         && !SkippedThresholds.Contains(run, threshold.Planned!, threshold.Result!);
 
     /// <summary>Returns the rule that a queue breaks, or null. While the run goes on, any message can still arrive.</summary>
@@ -60,9 +55,7 @@ internal sealed class Rules(RunOutcome run, int scenario)
         var unfinished = _load.IterationsPlanned - _load.IterationsFinished ?? 0;
         var unfinishedByStarts = unfinished > 0 && _work.Interrupted == 0
             && _starts.Explain(TimeSpan.FromMilliseconds(unfinished * _work.ServiceOk.Mean / 1e6));
-        var missingTime = FindMissingUserTime();
-        var missingByStarts = missingTime > TimeSpan.Zero && _starts.Explain(missingTime);
-        var startsCostLoad = unfinishedByStarts || (missingByStarts && !AreFewIterationsMissing(slowdown: 0));
+        var startsCostLoad = unfinishedByStarts || new Shortfalls(run, scenario).OfFailedStarts?.Iterations >= FewIterations;
         return
         [
             (Rule.StuckUsers, AreTooManyStuck()),
@@ -76,12 +69,9 @@ internal sealed class Rules(RunOutcome run, int scenario)
             (Rule.IterationsUnfinished, unfinished > 0 && !unfinishedByStarts),
             (Rule.NoneFinished, !run.EndedEarly && _work.Finished == 0 && _work.Interrupted + run.Totals.WarmUp[scenario].Interrupted > 0),
             (Rule.PollsUnfinished, !run.EndedEarly && run.Judged.PollsOf(scenario).Exists(polls => WasNeverDone(run, _name, polls))),
-            (Rule.ArrivalsMissing, AreArrivalsMissing()),
-
-            // A busy drone does fewer iterations, which mustn't make those of the missing time seem few.
-            (Rule.UserTimeMissing,
-                missingTime > TimeSpan.Zero && !missingByStarts && !AreFewIterationsMissing(run.Judged.GetSlowdown(scenario))),
-            (Rule.LoadDelayed, run.Ending.Aborted is null && Limits.Delivered > 0 && WasLoadDelayed()),
+            (Rule.ArrivalsMissing, IsMissing(ShortfallKind.Arrivals)),
+            (Rule.UserTimeMissing, IsMissing(ShortfallKind.UserTime)),
+            (Rule.LoadDelayed, IsMissing(ShortfallKind.NeverBegan) || IsMissing(ShortfallKind.Backlog) || HaveUsersWaited()),
         ];
     }
 
@@ -143,31 +133,10 @@ internal sealed class Rules(RunOutcome run, int scenario)
         return failed.Work.Requests.Sum(http => http.Failed) > failed.AllowedRequests;
     }
 
-    private bool AreArrivalsMissing() => run.Ending.Aborted is null && _load.Missed + Math.Max(0, _load.ArrivalsUnaccounted) is var missing
-        && (missing >= FewestUndelivered || 2 * missing > _load.ArrivalsPlanned)
-        && missing > (1 - Limits.Delivered) * _load.ArrivalsPlanned;
+    private bool IsMissing(ShortfallKind kind) =>
+        run.Shortfalls.Exists(load => load.Scenario == _name && load.Kind == kind && VerdictRule.IsMissing(load, Limits));
 
-    private bool WasLoadDelayed()
-    {
-        if (run.Planned[scenario].IsOpenOnly)
-        {
-            return run.Judged.Delays.Congestion.Prevails(_work) && run.Judged.RatesOf(scenario).FellBehind == FellBehind.Yes;
-        }
-
-        var lost = run.Judged.GetDelayedTime(scenario);
-        var areFew = lost < _load.UserTime && _work.Started * (lost / (_load.UserTime - lost)) < FewestUndelivered;
-        return _work.NeverBegan > 0 || (lost > RoomForBursts * (1 - Limits.Delivered) * _load.UserTimePlanned && !areFew);
-    }
-
-    /// <summary>Returns how much more user time is missing than may be. Zero or less keeps the rule.</summary>
-    private TimeSpan FindMissingUserTime() => run.Ending.Aborted is not null
-        ? TimeSpan.Zero
-        : MissingUserTime - ((1 - Limits.Delivered) * _load.UserTimePlanned);
-
-    /// <summary>Returns whether the missing user time had few iterations, at the pace that users have without a slowdown.</summary>
-    private bool AreFewIterationsMissing(double slowdown)
-    {
-        var working = _load.UserTime * (1 - slowdown);
-        return working > TimeSpan.Zero && (_work.Started - _load.ArrivalsStarted) * (MissingUserTime / working) < FewestUndelivered;
-    }
+    // The share of the waits includes the missing user time, which may be all that is worth telling.
+    private bool HaveUsersWaited() => IsMissing(ShortfallKind.Waits)
+        && (!IsMissing(ShortfallKind.UserTime) || run.Judged.GetDelayedTime(scenario) > _load.UserTimePlanned - _load.UserTime);
 }

@@ -1,4 +1,7 @@
+using Orca.Measurement;
 using Orca.Plans;
+using Orca.Results.Facts;
+using Orca.Results.Thresholds;
 
 namespace Orca.Results.Verdicts;
 
@@ -11,11 +14,33 @@ internal sealed record Violation(Rule Rule, string Scenario)
 
     public ThresholdResult? Result { get; init; }
 
-    /// <summary>Gets why it may not be the target's fault, or null if it counts.</summary>
-    public Excuse? Excuse { get; init; }
+    /// <summary>Gets what the report stores of it. Missing load has a <see cref="LoadShortfall"/> instead.</summary>
+    public ViolatedLimit? Facts { get; init; }
+
+    public DataGap? Gap { get; init; }
+
+    /// <summary>Gets the first trouble of the drones that can have caused it, or null.</summary>
+    public GeneratorTrouble? Trouble { get; init; }
+
+    public bool IsInDoubt => Gap is not null || Trouble is not null;
+
+    /// <summary>Gets the threshold with the subject that its result has. A name can fit both a step and an endpoint.</summary>
+    public Threshold AsJudged => Planned! with { IsOfEndpoint = Result!.IsOfEndpoint };
 
     public static Violation Of(Threshold planned, ThresholdResult result) =>
         new(result.Passed ? Rule.ThresholdHeld : Rule.ThresholdBroken, planned.Scenario) { Planned = planned, Result = result };
+
+    public bool Holds(double value) => ThresholdJudge.Holds(Planned!.Operator, value, Result!.Limit);
+
+    public JudgedWork FindWork(RunOutcome run) => Planned is null ? run.Judged : run.Judged.For(Planned);
+
+    /// <summary>Returns the work that it is about: that of the warm-up, if the measured time has none of its kind.</summary>
+    public ScenarioMeasurement FindSet(RunOutcome run) => Rule switch
+    {
+        Rule.StartsFailed => new StartWork(run, run.IndexOf(Scenario)).Work,
+        Rule.IterationsFailed => run.Failed[run.IndexOf(Scenario)].Work,
+        _ => (Planned is null ? null : ThresholdEvaluator.FindWarmUp(Planned, FindWork(run))) ?? FindWork(run).FindScenario(Scenario)!,
+    };
 }
 
 /// <summary>What was violated. <see cref="Rules"/> has the conditions.</summary>
@@ -46,6 +71,6 @@ internal enum Rule
     /// <summary>Its value is beyond its limit, or it has none, or its percentile is unknown.</summary>
     ThresholdBroken,
 
-    /// <summary>No violation, unless an excuse says that the measurements can't prove it.</summary>
+    /// <summary>No violation, unless the measurements can't prove it.</summary>
     ThresholdHeld,
 }

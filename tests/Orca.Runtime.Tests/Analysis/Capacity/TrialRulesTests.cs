@@ -50,22 +50,6 @@ public sealed class TrialRulesTests
     });
 
     [Theory]
-    [InlineData(3, Verdict.Failed)]
-    [InlineData(150, Verdict.Invalid)]
-    public void Judge_UndecidedJustAboveTheLimit_BlamesOnlyAGeneratorThatIsLate(double lateness, Verdict expected)
-    {
-        const string Until = "p99 < 200ms";
-        var report = Report(0) with
-        {
-            Totals = new() { Lateness = new() { P99 = lateness } },
-            Thresholds = [new() { Text = Until, Passed = false, Undecided = true, Value = 202, Limit = 200, Margin = -0.01, Unit = "ms" }],
-            Reasons = [new() { Verdict = Verdict.Invalid, Text = "Undecided.", Threshold = Until }],
-        };
-
-        Assert.Equal(expected, Workshop.Good(TrialRules.Create(Plan, "a", Until)).Judge(Trial, report).Verdict);
-    }
-
-    [Theory]
     [InlineData(nameof(DataFeedExhaustedException), CapacityLimit.Test, "The limit is the test, not the target.", "ran out of rows")]
     [InlineData(LimitKind.OpenFiles, CapacityLimit.Generator, "The limit is the generator, not the target.", "ran out of open files")]
     public void Judge_LimitOfTheTestOrTheGenerator_EndsTheSearch(string kind, CapacityLimit limit, string start, string name)

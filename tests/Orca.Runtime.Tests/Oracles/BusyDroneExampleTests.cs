@@ -3,8 +3,8 @@ using Orca.Results;
 
 namespace Orca.Tests.Oracles;
 
-/// <summary>Checks that a drone's congestion excuses what it caused, and no more.</summary>
-public sealed class CongestionBoundsTests
+/// <summary>Examples of which limits a busy drone puts in doubt, and which still fail.</summary>
+public sealed class BusyDroneExampleTests
 {
     private static readonly TargetKind Healthy = new() { Latency = 0.003 };
     private static readonly TargetKind Hanging = Healthy with { SlowPath = "/hang", OutlierEvery = 1, Outlier = 100 };
@@ -13,22 +13,47 @@ public sealed class CongestionBoundsTests
     private static readonly Script Saturating = new("work", [Load.Rate(55).For(seconds: 10)], []);
 
     [Theory]
-    [InlineData(null, "ok.count", ">= 200", Verdict.Invalid)]
-    [InlineData(null, "rate", ">= 10/s", Verdict.Invalid)]
-    [InlineData(null, "http.rate", ">= 10/s", Verdict.Invalid)]
-    [InlineData("call", "ok.count", ">= 200", Verdict.Invalid)]
-    [InlineData("GET /item", "ok.rate", ">= 10/s", Verdict.Invalid)]
-    [InlineData(null, "ok.count", ">= 202", Verdict.Failed)]
-    [InlineData(null, "rate", ">= 10.1/s", Verdict.Failed)]
-    public void OwnTimeout_LowersAnAmount_ExcusesOnlyItsOwnPart(string? subject, string statistic, string condition, Verdict verdict)
+    [InlineData(null, "ok.count", ">= 200")]
+    [InlineData(null, "rate", ">= 10/s")]
+    [InlineData(null, "http.rate", ">= 10/s")]
+    [InlineData("call", "ok.count", ">= 200")]
+    [InlineData("GET /item", "ok.rate", ">= 10/s")]
+    public void OwnTimeout_LowersAnAmount_IsInvalid(string? subject, string statistic, string condition)
     {
         var report = RunWithStall(new([Steady], Healthy) { Limits = [new("work", subject, statistic, condition)] });
 
-        Assert.Equal((1, verdict), (report.Totals.Failed, report.Verdict));
+        Assert.Equal((1, Verdict.Invalid), (report.Totals.Failed, report.Verdict));
+    }
+
+    [Theory]
+    [InlineData("errors", "< 1")]
+    [InlineData("ok.count", ">= 6000")]
+    [InlineData("max", "< 200ms")]
+    [InlineData("p99.99", "< 200ms")]
+    public void Stall_IsTooRareForTheP99OfALongRun_StillPutsALimitOnRareWorkInDoubt(string statistic, string condition)
+    {
+        Script soak = new("work", [Load.Rate(10).For(seconds: 600)], []);
+
+        var report = RunWithStall(new([soak], Healthy) { Limits = [new("work", null, statistic, condition)] });
+
+        Assert.InRange(report.Drones[0].SchedulingDelay!.P99, 0, 20);
+        Assert.Equal((Verdict.Invalid, true), (report.Verdict, report.Thresholds[0].Undecided));
+    }
+
+    [Theory]
+    [InlineData("max")]
+    [InlineData("p99.99")]
+    [InlineData("mean")]
+    public void Stall_InALongRunWhoseTimesAreAllTooLong_Fails(string statistic)
+    {
+        Script soak = new("work", [Load.Rate(2).For(seconds: 600)], []);
+        Case plan = new([soak], Healthy with { Latency = 0.25 }) { Limits = [new("work", null, statistic, "< 200ms")] };
+
+        Assert.Equal(Verdict.Failed, CpuScript.Run(plan, 0.003, (script, user) => script.StallAndGetAsync(user, at: 5, stall: 0.45)).Verdict);
     }
 
     [Fact]
-    public void OwnTimeouts_BesideMissedArrivals_ExcuseACountTogether()
+    public void OwnTimeouts_BesideMissedArrivals_PutACountInDoubt()
     {
         var report = RunWithStall(new([Steady], Healthy) { Limits = [new("work", null, "ok.count", ">= 200")] }, stall: 1.5);
 
@@ -49,9 +74,9 @@ public sealed class CongestionBoundsTests
     }
 
     [Theory]
-    [InlineData(0, Verdict.Invalid, "It was 61, but an undecided threshold ended the run.")]
-    [InlineData(3, Verdict.Failed, null)]
-    public void Count_LowAsAThresholdEndedTheRun_IsUndecidedOnlyIfThatIs(int failsEvery, Verdict verdict, string? reason)
+    [InlineData(0, Verdict.Invalid, "It was 61, but the run ended early.")]
+    [InlineData(3, Verdict.Failed, "It was 11, but the run ended early.")]
+    public void Count_LowAsAThresholdEndedTheRun_LeavesTheVerdictToThat(int failsEvery, Verdict verdict, string reason)
     {
         Limit[] limits = [new("work", null, "count", ">= 150"), new("work", null, "errors", "< 1", Aborts: true)];
         var target = failsEvery == 0 ? Healthy : Healthy with { Failing = "*", FailsEvery = failsEvery };
@@ -59,7 +84,7 @@ public sealed class CongestionBoundsTests
         var report = RunWithStall(new([Steady], target) { Limits = [.. limits] });
 
         Assert.Equal((verdict, reason), (report.Verdict, report.Thresholds[0].Undecided ? report.Thresholds[0].Reason : null));
-        Assert.All(report.Reasons, one => Assert.Equal(verdict == Verdict.Invalid ? InvalidCause.Generator : null, one.Cause));
+        Assert.Equal(verdict == Verdict.Invalid ? InvalidCause.Generator : null, report.Reasons[0].Cause);
     }
 
     [Fact]
@@ -76,7 +101,7 @@ public sealed class CongestionBoundsTests
     [Theory]
     [InlineData(12, 20, 1, Verdict.Invalid)]
     [InlineData(15, 15.25, 2, Verdict.Failed)]
-    public void OwnTimeout_BesideErrorsOfAnotherStage_ExcusesOneFailure(double failsFrom, double failsTo, int stage, Verdict verdict)
+    public void OwnTimeout_BesideErrorsOfAnotherStage_PutsOneFailureInDoubt(double failsFrom, double failsTo, int stage, Verdict verdict)
     {
         Script staged = new("work", [Load.Rate(10).For(seconds: 10), Load.Rate(11).For(seconds: 10)], []);
         Case plan = new([staged], Healthy with { Failing = "*", FailsFrom = failsFrom, FailsTo = failsTo })
@@ -87,24 +112,10 @@ public sealed class CongestionBoundsTests
         Assert.Equal(verdict, RunWithStall(plan, stall: 0.9).Verdict);
     }
 
-    [Fact]
-    public void OwnTimeout_BesideCaughtTimeoutsOfAHangingEndpoint_Fails()
-    {
-        Case plan = new([Steady], Hanging) { Timeout = 0.3, Limits = [new("work", "GET /hang", "errors", "< 1%")] };
-
-        var report = CpuScript.Run(plan, CpuCase.Cost, async (script, user) =>
-        {
-            await script.StallAndGetAsync(user, at: 5, stall: 0.45);
-            await Task.WhenAny(CpuScript.GetAsync(user, "/hang", "optional"));
-        });
-
-        Assert.Equal((Verdict.Failed, false), (report.Verdict, report.Thresholds[0].Undecided));
-    }
-
     [Theory]
-    [InlineData(2.05)]
-    [InlineData(6)]
-    public void OwnTimeout_BesideCaughtTimeoutsOfAStep_Fails(double stallsAt)
+    [InlineData(2.05, Verdict.Failed)]
+    [InlineData(6, Verdict.Invalid)]
+    public void Stall_BesideCaughtTimeoutsOfAStep_PutsThemInDoubtUnlessItWasInTheWarmUp(double stallsAt, Verdict verdict)
     {
         Case plan = new([Steady], Healthy) { Timeout = 0.3, WarmUp = 4, Limits = [new("work", "db", "errors", "< 1%")] };
 
@@ -114,7 +125,7 @@ public sealed class CongestionBoundsTests
             await Task.WhenAny(user.StepAsync("db", async _ => await QueryAsync(script)).AsTask());
         });
 
-        Assert.Equal((Verdict.Failed, false), (report.Verdict, report.Thresholds[0].Undecided));
+        Assert.Equal((verdict, verdict == Verdict.Invalid), (report.Verdict, report.Thresholds[0].Undecided));
 
         static async Task QueryAsync(CpuScript script)
         {
@@ -181,8 +192,8 @@ public sealed class CongestionBoundsTests
 
     [Theory]
     [InlineData(0.003, Verdict.Invalid)]
-    [InlineData(0.4, Verdict.Failed)]
-    public void Logins_OnlyTheFirstWaitForTheDroneAndPartlyUnseen_FailOnlyIfTheQuickestIsSlow(double latency, Verdict verdict)
+    [InlineData(8, Verdict.Failed)]
+    public void Logins_OnlyTheFirstWaitForTheDroneAndPartlyUnseen_FailOnlyIfTheyTakeFarLonger(double latency, Verdict verdict)
     {
         Script users = new("work", [Load.Users(200).For(seconds: 3)], []) { LogsIn = true };
         Case plan = new([users], Healthy with { Latency = latency }) { Limits = [new("work", "login", "p95", "< 100ms")] };
@@ -193,7 +204,7 @@ public sealed class CongestionBoundsTests
 
         Assert.Equal(verdict, report.Verdict);
 
-        // The drone's clock doesn't see the wait for a CPU that another drone has.
+        // The drone's probe doesn't see the wait for a CPU that another drone has.
         async Task ConnectAndGetAsync(CpuScript script, VirtualUser user)
         {
             if (begun++ < 64)
@@ -207,14 +218,15 @@ public sealed class CongestionBoundsTests
     }
 
     [Fact]
-    public void Logins_CongestTheDroneBeforeTheLoad_AreNamedAsTheCause()
+    public void Logins_KeepTheDroneBusyBeforeTheLoad_AreNamedAsTheCause()
     {
         Script users = new("work", [Load.Users(40).For(seconds: 10)], []) { LogsIn = true };
         Case plan = new([users], Healthy) { Limits = [new("work", "login", "p95", "< 300ms")] };
 
         var report = CpuScript.Run(plan, CpuCase.Cost, (script, _) => script.WaitAsync(1), LogInAsync);
 
-        Assert.StartsWith("The drones were congested while their users started.", report.Sentence.Text);
+        Assert.StartsWith("'work/'login' p95 < 300ms' is undecided: it was ", report.Sentence.Text);
+        Assert.Equal("The drones were busy while their users started.", report.Sentence.Effect);
         Assert.Equal((InvalidCause.Generator, "ramp-users"), (report.Reasons[0].Cause, report.Reasons[0].AdviceCode));
     }
 
@@ -255,38 +267,34 @@ public sealed class CongestionBoundsTests
     }
 
     [Theory]
-    [InlineData(735, Verdict.Invalid)]
-    [InlineData(740, Verdict.Failed)]
-    [InlineData(1000, Verdict.Failed)]
-    public void Count_WithAFewMissedArrivals_IsUndecidedOnlyIfTheyCouldReachIt(int limit, Verdict verdict)
-    {
-        Case plan = new([new("work", [Load.Rate(55).For(seconds: 24)], [])], Rejecting)
-        {
-            WarmUp = 4,
-            Limits = [new("work", "call", "ok.count", $">= {limit}"), new("work", null, "http.errors", "< 50%")],
-        };
-
-        var report = CpuScript.Run(plan, CpuCase.Cost, (_, user) => CpuScript.GetAsync(user));
-
-        Assert.Equal((1087, 726, verdict), (report.Totals.Finished, report.Thresholds[0].Value, report.Verdict));
-    }
-
-    [Theory]
-    [InlineData(0, Verdict.Failed)]
-    [InlineData(10, Verdict.Invalid)]
-    public void Checks_TooFewPassOnASaturatedDrone_FailIfNoneDoes(int passesPercent, Verdict verdict)
+    [InlineData(">= 99%", Verdict.Failed)]
+    [InlineData(">= 100", Verdict.Invalid)]
+    public void Checks_TooFewPassOnASaturatedDrone_FailByTheirShareButNotByTheirNumber(string condition, Verdict verdict)
     {
         Script users = new("work", [Load.Users(50).For(seconds: 10)], []);
-        Case plan = new([users], Healthy) { Limits = [new("work", null, "checks", ">= 100")] };
+        Case plan = new([users], Healthy) { Limits = [new("work", null, "checks", condition)] };
         var made = 0;
 
         var report = CpuScript.Run(plan, CpuCase.Cost, async (_, user) =>
         {
             await CpuScript.GetAsync(user);
-            user.Check("right", made++ % 100 < passesPercent);
+            user.Check("right", made++ % 10 == 0);
         });
 
         Assert.Equal(verdict, report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(1e6, 3, "GET /item returned 429")]
+    [InlineData(0, 0, "shop.test can't be reached")]
+    public void Target_RejectsOrRefusesASaturatedDrone_Fails(double deadFrom, int failsEvery, string start)
+    {
+        var target = (failsEvery > 0 ? Rejecting : Healthy) with { DeadFrom = deadFrom };
+
+        var report = CpuScript.Run(new([Saturating], target), CpuCase.Cost, (_, user) => CpuScript.GetAsync(user));
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+        Assert.StartsWith(start, report.Sentence.Text);
     }
 
     private static Task LogInAsync(CpuScript script, VirtualUser user) => CpuScript.GetAsync(user, "/login", "login");
