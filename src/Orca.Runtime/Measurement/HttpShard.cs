@@ -38,6 +38,7 @@ internal sealed class HttpShard(int precision) : HttpMeasurement(precision)
         FirstByte.RecordIfKnown(request.FirstByte);
         Total.RecordIfKnown(request.Total);
         Waited.RecordIfKnown(request.Waited);
+        ByKernel += request.IsByKernel ? 1 : 0;
     }
 
     public Histogram Timing(int name) =>

@@ -20,7 +20,10 @@ internal readonly record struct RequestMeasurement(int Step, int Endpoint)
 
     public long BytesDecompressed { get; init; }
 
-    /// <summary>Gets how long the request waited on the drone before it was sent. The other times don't include this.</summary>
+    /// <summary>Gets whether the kernel's clock has timed the request.</summary>
+    public bool IsByKernel { get; init; }
+
+    /// <summary>Gets how long the request waited inside the drone. With <see cref="Time"/>, it adds up to the usual clock's time.</summary>
     public long Waited { get; init; } = -1;
 
     /// <summary>Gets how much of <see cref="FirstByte"/> it took to open a connection.</summary>

@@ -149,8 +149,21 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
             return new(new GoAwayStream(stream, time));
         }
 
-        return new(request.Method == HttpMethod.Connect ? stream : new SingleSendStream(stream, connections.KeepAliveOf(request.RequestUri!), time));
+        if (request.Method == HttpMethod.Connect)
+        {
+            return new(stream);
+        }
+
+        var clock = FindSocket(stream)?.StartClock(time);
+        return new(new SingleSendStream(stream, connections.KeepAliveOf(request.RequestUri!), time) { Clock = clock });
     }
+
+    // .NET hides the socket of a proxy's tunnel.
+    private static ReactorStream? FindSocket(Stream stream) => stream is SslStream tls ? FindSocket(InnerOf(tls)) : stream as ReactorStream;
+
+    // The property is protected.
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_InnerStream")]
+    private static extern Stream InnerOf(AuthenticatedStream stream);
 
     // The handler asks for the encoding of the headers each time a request has its stream. Every request has Accept-Encoding.
     private Encoding OnSending(string header, HttpRequestMessage request)

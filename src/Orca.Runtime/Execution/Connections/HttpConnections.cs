@@ -27,6 +27,7 @@ internal sealed class HttpConnections : IDisposable
         _ssl = new(() => TlsFiles.Read(settings, dataFolder, certificatePassword));
         _hosts = new(time, Dns.GetHostAddressesAsync);
         Proxy = Uri.TryCreate(settings.Proxy, UriKind.Absolute, out var proxy) ? proxy : null;
+        Flow = UsesReactor ? ExecutionContext.Capture() : null;
     }
 
     /// <summary>Gets the proxy that the plan names, with its credentials.</summary>
@@ -38,6 +39,9 @@ internal sealed class HttpConnections : IDisposable
     public Routes Routes { get; }
 
     public bool UsesReactor => _settings.Reactor && Epoll.IsSupported;
+
+    /// <summary>Gets the flow, without any user, in which requests that the kernel can time are sent; null without the reactor.</summary>
+    public ExecutionContext? Flow { get; }
 
     /// <summary>Gets what records each new connection.</summary>
     public Action<Opening>? Record { get; init; }

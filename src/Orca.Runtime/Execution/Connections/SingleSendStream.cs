@@ -31,6 +31,8 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
     private long _sent;
     private IOException? _writeFailure;
     private long _writeFailed;
+    private WireTimes? _wire;
+    private int _wireNumber;
 
     private enum State
     {
@@ -39,6 +41,9 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
         Upgraded,
         Closed,
     }
+
+    /// <summary>Gets the clock of the socket, or null. With one, this stream fills in each request's <see cref="WireTimes"/>.</summary>
+    public ArrivalClock? Clock { get; init; }
 
     // Each answer waits here once, for which an async method would allocate.
     [SuppressMessage("Reliability", "CA2012", Justification = "OnRead takes the result once.")]
@@ -128,6 +133,7 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
             return;
         }
 
+        _wire?.Received(_wireNumber, Clock!.Last);
         if (read > 0)
         {
             Received(buffer.Span[..read]);
@@ -162,6 +168,9 @@ internal sealed class SingleSendStream(Stream inner, KeepAlive keepAlive, TimePr
             {
                 throw new KeepAliveException(wasSent: false);
             }
+
+            _wire = Clock is null ? null : WireTimes.Current;
+            _wireNumber = _wire?.Writing(_sent, isKept: _isUsed) ?? 0;
         }
 
         if (Interlocked.CompareExchange(ref _state, State.AwaitsAnswer, State.Open) == State.Closed)

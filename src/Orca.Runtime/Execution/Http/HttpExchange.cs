@@ -37,6 +37,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     private Action? _onBody;
     private AsyncTaskMethodBuilder<HttpResponseMessage> _result;
     private Task<HttpResponseMessage>? _sending;
+    private Task<HttpResponseMessage>? _handedOver;
     private Task? _loading;
     private HttpRequestMessage? _request;
     private FlowSwitch _outsideUser;
@@ -162,7 +163,23 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
         ContinueAfter(_sending, _onHeaders ??= OnHeaders);
     }
 
-    private Task<HttpResponseMessage> SendOnceAsync() => _hasResent
+    private Task<HttpResponseMessage> SendOnceAsync()
+    {
+        var canUseHttp1 = _request!.Version.Major == 1 || _request.VersionPolicy == HttpVersionPolicy.RequestVersionOrLower;
+        if (_scenario.Transport is not null || _scenario.Connections.Flow is not { } flow || !canUseHttp1)
+        {
+            return HandOverAsync();
+        }
+
+        _meter.Wire.Send(flow, static exchange => ((HttpExchange)exchange!).HandOver(), this);
+        var sending = _handedOver!;
+        _handedOver = null;
+        return sending;
+    }
+
+    private void HandOver() => _handedOver = HandOverAsync();
+
+    private Task<HttpResponseMessage> HandOverAsync() => _hasResent
         ? _scenario.Connections.SendAloneAsync(_request!, http.Login?.ForConnections, _ct)
         : SendAsync(_scenario.Transport ?? http.Connections());
 

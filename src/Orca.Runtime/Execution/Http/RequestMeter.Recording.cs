@@ -46,6 +46,11 @@ internal sealed partial class RequestMeter
             IsUnread = !isComplete && failure is null && IsLeftUnread,
             Failure = failure,
         };
+        if (_headersArrived != 0)
+        {
+            measured = ByKernelsClock(measured);
+        }
+
         Record(measured, grpcName);
         if (IsOfOtherHost)
         {
@@ -253,7 +258,9 @@ internal sealed partial class RequestMeter
         }
         else if (isGivenUp || measured.Total >= 0 || !user.IsCut)
         {
-            var end = measured.Total >= 0 ? _began + _clock.FromNanoseconds(measured.Total) : _clock.Now;
+            // The user's waits, and the edges of rates, are by the usual clock.
+            var leftOut = measured.IsByKernel ? measured.Waited : 0;
+            var end = measured.Total >= 0 ? _began + _clock.FromNanoseconds(measured.Total + leftOut) : _clock.Now;
             user.Ended(Counted.Endpoint, measured.Endpoint, _owner.Part, Step, end, isGivenUp);
         }
     }

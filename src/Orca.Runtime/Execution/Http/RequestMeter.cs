@@ -104,7 +104,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
 
     private TimeSpan TimeLimit => IsWatched ? Timeout.InfiniteTimeSpan : http.Client.Timeout;
 
-    private TimeSpan SentAt => _clock.At(_began) is var at && at > TimeSpan.Zero ? at : TimeSpan.Zero;
+    private TimeSpan SentAt => _clock.At(_began + UnsentUnits) is var at && at > TimeSpan.Zero ? at : TimeSpan.Zero;
 
     private long Elapsed => _clock.Nanoseconds(_clock.Now - _began);
 
@@ -158,6 +158,8 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         (_isRecorded, _waited, _connecting, _http2, _wasHttp2Used, _hasWaitedForBody) = (0, -1, 0, null, false, false);
         (_response, Body, ShortLength, ContentType, HasErrorStatus, IsResent) = (null, null, 0, "", false, false);
         ChecksGraphQl = _isJudged = _isReading = false;
+        _headersArrived = 0;
+        Wire.Reset();
         _began = _clock.Now;
     }
 
@@ -197,6 +199,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         StopWaiting(Trace);
         http.Recent.Add(_request!);
         ContentType = HttpStream.Header(response.Content.Headers, "Content-Type") ?? "";
+        NoteArrivalOfHeaders();
         var status = (int)response.StatusCode;
         var mayBeMissing = _request is UserRequest { IsAsset: true, MayBeRejected: true } asset
             && !user.Load.Run.Assets.Refuses(asset.RequestUri!, status);

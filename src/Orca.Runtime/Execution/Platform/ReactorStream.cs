@@ -33,6 +33,7 @@ internal sealed class ReactorStream : ForwardStream
     private readonly Operation _write;
     private SocketAddress? _connectsTo;
     private SocketException? _refusal;
+    private ArrivalClock? _clock;
     private ArraySegment<byte> _ahead;
     private int _readsInARow;
     private bool _mayHaveData;
@@ -79,6 +80,15 @@ internal sealed class ReactorStream : ForwardStream
 
         await stream.DisposeAsync();
         return Attempt.Refused(refusal);
+    }
+
+    /// <summary>Begins to note when bytes arrive. Returns null if the kernel can't tell.</summary>
+    public ArrivalClock? StartClock(TimeProvider time)
+    {
+        lock (_lock)
+        {
+            return _clock = _isDisposed ? null : ArrivalClock.Start(_descriptor, time);
+        }
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct = default) =>
@@ -205,7 +215,7 @@ internal sealed class ReactorStream : ForwardStream
         var buffer = _read.Buffer.Span;
         if (_ahead.Count == 0)
         {
-            return !_mayHaveData ? null : buffer.IsEmpty ? TryReadAhead() : Received(SocketCalls.Receive(_descriptor, buffer), buffer.Length);
+            return !_mayHaveData ? null : buffer.IsEmpty ? TryReadAhead() : Received(Receive(buffer), buffer.Length);
         }
 
         var count = Math.Min(_ahead.Count, buffer.Length);
@@ -224,7 +234,7 @@ internal sealed class ReactorStream : ForwardStream
     private Result? TryReadAhead()
     {
         var buffer = ArrayPool<byte>.Shared.Rent(MaxAhead);
-        var count = SocketCalls.Receive(_descriptor, buffer);
+        var count = Receive(buffer);
         var result = Received(count, buffer.Length);
         if (count <= 0)
         {
@@ -234,6 +244,22 @@ internal sealed class ReactorStream : ForwardStream
 
         _ahead = new(buffer, 0, count);
         return default(Result);
+    }
+
+    private int Receive(Span<byte> buffer)
+    {
+        if (_clock is null)
+        {
+            return SocketCalls.Receive(_descriptor, buffer);
+        }
+
+        var count = SocketCalls.Receive(_descriptor, buffer, out var stamp);
+        if (count >= 0)
+        {
+            _clock.Received(stamp);
+        }
+
+        return count;
     }
 
     private Result? Received(int count, int asked)
@@ -252,6 +278,7 @@ internal sealed class ReactorStream : ForwardStream
     // A write leaves at once. Kept for a batch, a request would wait for the code of the next users.
     private Result? TryWrite()
     {
+        _clock?.Sending();
         while (!_write.Buffer.IsEmpty)
         {
             var count = SocketCalls.Send(_descriptor, _write.Buffer.Span);
