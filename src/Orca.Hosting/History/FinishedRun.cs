@@ -20,6 +20,8 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
 
     public bool IsBefore3 => Results.RunSetup.IsBefore3(Summary.Setup);
 
+    public Results.RequestClock? Clock => Results.RunSetup.ClockOf(Summary.Setup);
+
     /// <summary>Gets why no line joins the run with others, or null.</summary>
     public string? Flaw => Summary.Flaw ?? (Load is null ? "load and target unknown" : null);
 
@@ -50,6 +52,7 @@ internal sealed record FinishedRun(RunSummary Summary, PastRun? Report = null)
         Compare("package ", run => run.PackageVersion);
         Compare("", run => run.Setup is { } setup ? $"{Figures.Count(setup.Drones, "drone")} with {SayProcessors(setup)}" : null);
         Compare("Orca ", run => run.Setup?.OrcaVersion ?? "2.6 or earlier");
+        Compare("clock ", run => Results.RunSetup.ClockOf(run.Setup)?.ToString().ToLowerInvariant());
         return differences;
 
         void Compare(string label, Func<RunSummary, string?> read)

@@ -138,7 +138,7 @@ internal sealed record HistoryChanges(List<HistoryChange> Changes, int Runs, str
     public static HistoryChanges Find(TestHistory history, FiguresOfRuns read)
     {
         var runs = history.Compared.FindAll(run => read.Figures[run].Count > 0);
-        var causes = MetricChange.FindByCause(runs.ConvertAll(run => read.Figures[run]));
+        var causes = MetricChange.FindByCause(runs.ConvertAll(run => read.Figures[run]), runs.ConvertAll(run => run.Clock));
         return new(causes.ConvertAll(cause => new HistoryChange(cause, runs)), runs.Count, history.ComparedBranch, read.Problem);
     }
 }

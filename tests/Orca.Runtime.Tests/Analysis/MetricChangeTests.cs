@@ -1,4 +1,5 @@
 using Orca.Analysis.Trends;
+using Orca.Results;
 using Orca.TestKit;
 
 namespace Orca.Tests.Analysis;
@@ -106,6 +107,19 @@ public sealed class MetricChangeTests
             .Select(run => (List<FinalFigures>)[new FinalFigures(SubjectKind.Endpoint, name, "shop").AddCounts(100, run < 10 ? 0 : 100, 1)]);
 
         Assert.Equal(isWarning, Assert.Single(MetricChange.FindByCause([.. runs]))[0].IsWarning);
+    }
+
+    [Theory]
+    [InlineData(SubjectKind.Endpoint, 10, 0)]
+    [InlineData(SubjectKind.Endpoint, 3, 1)]
+    [InlineData(SubjectKind.Step, 10, 1)]
+    public void FindByCause_ClockChanges_IsNoChangeOfAnEndpoint(string kind, int firstUsual, int changes)
+    {
+        var runs = Enumerable.Range(0, 20)
+            .Select(run => (List<FinalFigures>)[new FinalFigures(kind, "GET /", "shop").Add("p50_ms", run < 10 ? 20 : 90)]);
+        var clocks = Enumerable.Range(0, 20).Select(run => (RequestClock?)(run < firstUsual ? RequestClock.Kernel : RequestClock.Usual));
+
+        Assert.Equal(changes, MetricChange.FindByCause([.. runs], [.. clocks]).Count);
     }
 
     private static FinalFigures Step(string name) => new(SubjectKind.Step, name, "shop");

@@ -46,6 +46,10 @@ internal static class Comparability
         : DescribeDrones(one) != DescribeDrones(other) ? $"Run {one.RunId} had {DescribeDrones(one)}, but run {other.RunId} had {DescribeDrones(other)}."
         : null;
 
+    /// <summary>Returns whether the requests of some runs were timed by different clocks.</summary>
+    public static bool ClocksDiffer(IEnumerable<RunReport> runs) =>
+        runs.Select(run => RunSetup.ClockOf(run.Setup)).OfType<RequestClock>().Distinct().Skip(1).Any();
+
     private static string? FindOtherPlan(RunReport one, RunReport other) =>
         PlanFingerprint.FindDifference(one.Plan, other.Plan, ChangedRules.Between(one, other)?.IdleKeys);
 

@@ -15,6 +15,7 @@ internal sealed class ComparisonJudge
     private readonly List<OrderedDictionary<Subject, Reading>> _earlier;
     private readonly bool _canShuffle;
     private readonly bool _withTimes;
+    private readonly bool _clocksDiffer;
     private readonly List<Figure> _figures = [];
     private readonly List<Subject> _notInAllRuns = [];
     private readonly List<(Subject Subject, Percentile Percentile)> _tooFewSamples = [];
@@ -25,7 +26,9 @@ internal sealed class ComparisonJudge
         var rename = RenamedEndpoints.For([.. sides.Baseline, .. sides.Candidate]);
         (_tolerance, _runs) = (sides.Tolerance, new([.. sides.Baseline.Select(rename)], [.. sides.Candidate.Select(rename)]));
         var thinking = Subject.FindThinking(_runs.All);
-        _earlier = [.. earlier.Select(run => Subject.ReadAll(rename(run), thinking))];
+        _clocksDiffer = Comparability.ClocksDiffer(_runs.All);
+        var alike = earlier.Where(run => !Comparability.ClocksDiffer([run, _runs.Baseline[0]]));
+        _earlier = [.. alike.Select(run => Subject.ReadAll(rename(run), thinking))];
         _canShuffle = Permutation.Suffices(sides.Baseline.Length, sides.Candidate.Length);
         var readings = _runs.Select(run => Subject.ReadAll(run, thinking));
         foreach (var subject in readings.All.SelectMany(run => run.Keys).Distinct())
@@ -79,7 +82,8 @@ internal sealed class ComparisonJudge
             [
                 .. broken.Where(threshold => threshold != decisive).Select(threshold => ComparisonWording.Describe(judged, threshold)),
                 .. ComparisonWording.ListFailedRuns(judged),
-                .. ComparisonWording.ListNotes(judged, earlier.Count),
+                .. ComparisonWording.ListNotes(judged, judge._earlier.Count),
+                .. withTimes && judge._clocksDiffer ? [ComparisonWording.OtherClocks] : Array.Empty<string>(),
                 .. withTimes ? ComparisonWording.ListLeftOut(judge._notInAllRuns, judge._tooFewSamples) : [],
             ],
         };
@@ -101,7 +105,7 @@ internal sealed class ComparisonJudge
         {
             _notInAllRuns.Add(subject);
         }
-        else if (_withTimes)
+        else if (_withTimes && !(_clocksDiffer && subject.Kind == Subject.EndpointKind))
         {
             AddTimes(subject, readings.Select(run => run.Times ?? new()));
         }

@@ -8,6 +8,9 @@ namespace Orca.Analysis.Comparing;
 /// <summary>Puts a comparison into words.</summary>
 internal static class ComparisonWording
 {
+    public const string OtherClocks =
+        "Not compared, because the runs timed their requests by different clocks: the times of endpoints, and thresholds on them.";
+
     private const int MostNames = 3;
 
     public static string Summarize(RunComparison comparison)

@@ -52,8 +52,10 @@ internal static class LargeChanges
     /// <summary>Lists the thresholds that the baseline always holds and the new build always breaks, as of its last run.</summary>
     public static List<ThresholdResult> ListBrokenThresholds(Sides<RunReport> runs)
     {
+        var clocksDiffer = Comparability.ClocksDiffer(runs.All);
         return [.. runs.Candidate[^1].Thresholds.Where(threshold =>
             (runs.Runs >= Permutation.FewestRuns || LimitsWork(threshold))
+            && !(clocksDiffer && LimitsRequestTime(threshold, runs.Candidate[^1]))
             && runs.Baseline.All(run => Find(run, threshold.Text) is { Passed: true })
             && runs.Candidate.All(run => Find(run, threshold.Text) is { Passed: false, Undecided: false }))];
 
@@ -63,6 +65,11 @@ internal static class LargeChanges
     /// <summary>Returns whether a threshold is on the target's work, which is so steady that one run decides.</summary>
     public static bool LimitsWork(ThresholdResult threshold) =>
         ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _) && planned.Statistic.Work is not null;
+
+    private static bool LimitsRequestTime(ThresholdResult threshold, RunReport run) =>
+        threshold.Unit == "ms" && ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _)
+        && (planned.Statistic.OfRequests is not null
+            || run.Scenarios.SelectMany(scenario => scenario.Measured.Endpoints).Any(endpoint => endpoint.Name == planned.Step));
 
     private static bool IsAlwaysFarAbove(FailureShare[] runs, FailureShare[] others) =>
         runs.Min(run => run.Share) >= others.Max(run => run.Share) + FailureRise && IsFarAbove(FailureShare.Mean(runs), others);

@@ -1,3 +1,5 @@
+using Orca.Results;
+
 namespace Orca.Analysis.Trends;
 
 /// <summary>A lasting change of one metric of one subject. For each metric that is watched, higher is worse.</summary>
@@ -49,17 +51,18 @@ internal sealed record MetricChange(FinalFigures Subject, string Metric, int Las
 
     /// <summary>Gets whether the subject is the requests of other clients to another host than the target, which fail no run.</summary>
     public bool IsOfOtherHost => Subject.Kind == SubjectKind.Endpoint && Subject.Name.Split(' ') is [_, [not '/', ..], ..]
-        && Subject.Name.EndsWith(Results.EndpointStatistics.NameOtherClients(""), StringComparison.Ordinal);
+        && Subject.Name.EndsWith(EndpointStatistics.NameOtherClients(""), StringComparison.Ordinal);
 
     /// <summary>Gets the subject's name with its scenario, such as <c>checkout/pay</c>.</summary>
     public string Title =>
         Subject is { Scenario: null } or { Kind: SubjectKind.Scenario } ? Subject.Name : $"{Subject.Scenario}/{Subject.Name}";
 
     /// <summary>Finds the changes in comparable runs, which are given oldest first.</summary>
+    /// <remarks>The times of an endpoint are compared only between runs with the same clock, if <paramref name="clocks"/> has them.</remarks>
     /// <returns>A list for each cause, the latest first. Each begins with the change that describes it best.</returns>
-    public static List<List<MetricChange>> FindByCause(IReadOnlyList<List<FinalFigures>> runs)
+    public static List<List<MetricChange>> FindByCause(IReadOnlyList<List<FinalFigures>> runs, IReadOnlyList<RequestClock?>? clocks = null)
     {
-        var subjects = runs.SelectMany((run, place) => run.Select(figures => new Reading(place, figures)))
+        var subjects = runs.SelectMany((run, place) => run.Select(figures => new Reading(place, figures, clocks?[place])))
             .Where(reading => reading.Figures.Kind is not SubjectKind.Threshold)
             .GroupBy(reading => (reading.Figures.Kind, reading.Figures.Scenario, reading.Figures.Name));
 
@@ -94,8 +97,12 @@ internal sealed record MetricChange(FinalFigures Subject, string Metric, int Las
     {
         string[] names = [ReportFigures.Active + statistic, ReportFigures.Response + statistic];
         var metric = Array.Find(names, subject.Last().Figures.Values.ContainsKey) ?? statistic;
-        var known = subject.Where(reading => IsTelling(reading.Figures, metric)).ToArray();
-        return from point in ChangePoints.Find(Array.ConvertAll(known, reading => reading.Figures.Values[metric]), Rules[statistic])
+        var hasClock = subject.Last().Figures.Kind == SubjectKind.Endpoint && metric.EndsWith("_ms", StringComparison.Ordinal);
+        return from reading in subject
+               where IsTelling(reading.Figures, metric)
+               group reading by hasClock ? reading.Clock : null into alike
+               let known = alike.ToArray()
+               from point in ChangePoints.Find(Array.ConvertAll(known, reading => reading.Figures.Values[metric]), Rules[statistic])
                let first = known[point.Place]
                select new MetricChange(first.Figures, metric, known[point.Place - 1].Run, first.Run, point.Before, point.After)
                {
@@ -123,5 +130,5 @@ internal sealed record MetricChange(FinalFigures Subject, string Metric, int Las
         return isAlike && Math.Abs(other.First - First) <= reach;
     }
 
-    private sealed record Reading(int Run, FinalFigures Figures);
+    private sealed record Reading(int Run, FinalFigures Figures, RequestClock? Clock);
 }

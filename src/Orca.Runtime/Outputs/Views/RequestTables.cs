@@ -116,7 +116,7 @@ internal static class RequestTables
 
     public static Table Steps(RunReport report)
     {
-        // Only HTTP/2 requests can wait for a stream.
+        // Only HTTP/2 and the kernel's clock tell a request's waits from its time.
         var hasWaits = RequestText.OfSteps(report).Any(http => http.Waited is not null);
         var isCompressed = RequestText.OfSteps(report).Any(http => http.BytesDecompressed != http.BytesReceived);
         var steps = from scenario in report.Scenarios
@@ -129,7 +129,7 @@ internal static class RequestTables
             new("responses", step => Responses(step.Http)),
             new("count", step => Cell.Count(step.Http.Requests), Priority.PageOnly),
             new("failed", step => Cell.Failures(step.Http.Failed), Priority.PageOnly),
-            new("waited on the drone p99", step => hasWaits ? Cell.Time(step.Http.Waited?.P99) : null, Priority.PageOnly),
+            new("waited in Orca p99", step => hasWaits ? Cell.Time(step.Http.Waited?.P99) : null, Priority.PageOnly),
             new("first byte p50", step => Cell.Time(step.Http.FirstByte?.P50), Priority.PageOnly),
             new("first byte p95", step => Cell.Time(step.Http.FirstByte?.P95), Priority.PageOnly),
             new("first byte p99", step => Cell.Time(step.Http.FirstByte?.P99), Priority.PageOnly),

@@ -29,6 +29,7 @@ internal static class FindingRules
         RunNotes.OfDrones,
         RunNotes.OnScenarios,
         RunNotes.OnUnreadBodies,
+        ClockNotes.OnWaits,
         MetricNotes.OnValues,
         StreamRules.NoteUncountedStamps,
         PageRules.PagesShouldActLikeABrowser,

@@ -75,7 +75,7 @@ internal static class ReportBuilder
             },
             Detail = ending.Started ? new(run.Totals.Measured, run.Totals.WarmUp) : null,
         };
-        report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios), Setup = BuildSetup(run.Started, report) };
+        report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios), Setup = BuildSetup(run, report) };
         var asRun = plan with { Scenarios = [.. run.Planned.Select(load => load.Scenario)] };
         return Patterns.Find(report, asRun, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
             ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
@@ -92,14 +92,28 @@ internal static class ReportBuilder
             : sending.Sum(scenario => scenario.Measured.Endpoints.Sum(endpoint => endpoint.Rate) * (judged.GetSpan(scenario.Name) / whole));
     }
 
-    private static RunSetup BuildSetup(RunStarted started, RunReport report) => new()
+    private static RunSetup BuildSetup(RunOutcome run, RunReport report) => new()
     {
         OrcaVersion = OrcaVersion.Package,
         Drones = report.Places,
         Processors = report.Drones.Where(drone => drone.Replaces is null).Sum(drone => drone.Processors),
-        Requests = started.RequestsHash,
-        Endpoint = started.Plan.Kind == TestKind.Url ? report.Scenarios[0].Measured.Steps.FirstOrDefault()?.Name : null,
+        Requests = run.Started.RequestsHash,
+        Endpoint = run.Started.Plan.Kind == TestKind.Url ? report.Scenarios[0].Measured.Steps.FirstOrDefault()?.Name : null,
+        Clock = FindClock(run),
     };
+
+    private static RequestClock? FindClock(RunOutcome run)
+    {
+        var clocks = from drone in run.Drones
+                     where drone.Requests.Any(http => http.Requests > http.Broken)
+                     select drone.Requests.Any(http => http.ByKernel > 0) ? RequestClock.Kernel : RequestClock.Usual;
+        return clocks.Distinct().ToList() switch
+        {
+            [] => null,
+            [var only] => only,
+            _ => RequestClock.Mixed,
+        };
+    }
 
     private static JsonElement BuildPlan(RunPlan plan) => Parse(PlanFile.WriteRedacted(plan));
 

@@ -176,6 +176,36 @@ public sealed class RunComparisonTests
         static string Of(string plan, string scenario) => PlanFingerprint.Of(JsonElement.Parse($$"""{ {{plan}} "scenarios": { "a": { "load": [ { "rate": 1 } ], {{scenario}} } } }"""));
     }
 
+    [Theory]
+    [InlineData(RequestClock.Kernel, Finding.Slower)]
+    [InlineData(RequestClock.Usual, Finding.Same)]
+    [InlineData(RequestClock.Mixed, Finding.Same)]
+    public void Of_OnlyAnEndpointIsSlower_CountsOnlyWithTheSameClock(RequestClock clock, Finding expected)
+    {
+        var comparison = ComparisonJudge.Compare(
+            Five(() => With(RequestClock.Kernel, Run(50, endpoints: 10), holds: true)),
+            Five(() => With(clock, Run(50, endpoints: 10, seventh: 200), holds: false)));
+
+        Assert.Equal(expected, comparison.Finding);
+        Assert.Equal(expected == Finding.Same, comparison.Notes.Contains(ComparisonWording.OtherClocks));
+        Assert.Contains("GET /7", new ComparisonExperimentResult(comparison).ToHtml());
+    }
+
+    [Fact]
+    public void Of_SlowerIterationsAndAnotherClock_IsSlower() => Assert.Equal(
+        Finding.Slower,
+        ComparisonJudge.Compare(Five(() => Run(50)), Five(() => With(RequestClock.Kernel, Run(60), holds: true))).Finding);
+
+    private static RunReport With(RequestClock clock, RunReport run, bool holds) => run with
+    {
+        Setup = new() { OrcaVersion = "3.0.0", Clock = clock },
+        Thresholds =
+        [
+            .. from text in (string[])["http.p95 < 99ms", "shop/'GET /7' p95 < 99ms"]
+               select new ThresholdResult { Text = text, Unit = "ms", Passed = holds },
+        ],
+    };
+
     private static IEnumerable<RunReport> Five(Func<RunReport> run) => Enumerable.Range(0, 5).Select(_ => run());
 
     private RunReport Run(double time, double noise = 0.05, int count = 1000, int failed = 0, int endpoints = 1, double? seventh = null, string scenario = "shop")
