@@ -223,8 +223,8 @@ internal sealed class DroneDelays
 
     private static string WholePercent(double share) => Figures.Percent(Math.Round(share, 2));
 
-    private bool HaveWaitedForStreams(ScenarioMeasurement work) =>
-        new GeneratorDelay(Cpu: 0, MergeWaits(work).ValueAt(99) / 1e6, ReadUsualTime(work)).IsLong(_run.Plan.Limits);
+    private bool HaveWaitedForStreams(ScenarioMeasurement work) => work.Requests.Sum(http => http.StreamWaits - http.ByKernel) > 0
+        && new GeneratorDelay(Cpu: 0, MergeWaits(work).ValueAt(99) / 1e6, ReadUsualTime(work)).IsLong(_run.Plan.Limits);
 
     private static long FindEarlyDelay(LedgerMember member) =>
         Math.Max(member.Newest!.Health.DelayBeforeLoad.Ticks * TimeSpan.NanosecondsPerTick, member.DelayAtWarmUp?.Max ?? 0);
