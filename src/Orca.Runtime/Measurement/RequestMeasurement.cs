@@ -23,7 +23,7 @@ internal readonly record struct RequestMeasurement(int Step, int Endpoint)
     /// <summary>Gets whether the kernel's clock has timed the request.</summary>
     public bool IsByKernel { get; init; }
 
-    /// <summary>Gets how long the request waited inside the drone. With <see cref="Time"/>, it adds up to the usual clock's time.</summary>
+    /// <summary>Gets how long the request waited for Orca. The other times don't include this.</summary>
     public long Waited { get; init; } = -1;
 
     /// <summary>Gets how much of <see cref="FirstByte"/> it took to open a connection.</summary>

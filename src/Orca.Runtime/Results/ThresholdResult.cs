@@ -65,6 +65,8 @@ public sealed record ThresholdResult
     /// <summary>Gets the reason of a threshold with a value without its subject, such as <c>was 3 s.</c> Not stored.</summary>
     internal string? Predicate { get; init; }
 
+    internal bool IsTime => Unit == "ms";
+
     /// <summary>Gets what the threshold is about: its text without the operator and the limit.</summary>
     internal string Subject => ThresholdText.FindSubject(Text) ?? Text[..OperatorEnd].TrimEnd('<', '>', '=', '!', ' ');
 

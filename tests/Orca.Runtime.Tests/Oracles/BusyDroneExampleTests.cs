@@ -49,7 +49,31 @@ public sealed class BusyDroneExampleTests
         Script soak = new("work", [Load.Rate(2).For(seconds: 600)], []);
         Case plan = new([soak], Healthy with { Latency = 0.25 }) { Limits = [new("work", null, statistic, "< 200ms")] };
 
-        Assert.Equal(Verdict.Failed, CpuScript.Run(plan, 0.003, (script, user) => script.StallAndGetAsync(user, at: 5, stall: 0.45)).Verdict);
+        var report = CpuScript.Run(plan, cost: 0.003, (script, user) => script.StallAndGetAsync(user, at: 5, stall: 0.45));
+
+        Assert.Equal(Verdict.Failed, report.Verdict);
+    }
+
+    [Theory]
+    [InlineData(true, 30)]
+    [InlineData(false, 30)]
+    [InlineData(false, 0.15)]
+    public void Spike_SaturatesTheDroneForUnderOnePercentOfTheRun_IsInvalid(bool isStage, double timeout)
+    {
+        LoadStage calm = Load.Users(1).For(seconds: 900), spike = Load.Users(50).For(seconds: 5);
+        Script[] scripts = isStage ? [new("spike", [calm, spike], [])] : [new("soak", [calm], []), new("spike", [spike], [])];
+        Limit[] limits = timeout < 1 ? [] : [new("spike", null, "http.p95", "< 100ms")];
+        Case plan = new([.. scripts], Healthy) { Timeout = timeout, Limits = [.. limits] };
+
+        var report = CpuScript.Run(plan, cost: 0.003, async (script, user) =>
+        {
+            await CpuScript.GetAsync(user);
+            await script.ComputeAsync(user, 0.005);
+            await script.WaitAsync(script.Scenario == "soak" || (isStage && script.Now < 899) ? 1 : 0);
+        });
+
+        Assert.InRange(report.Drones[0].SchedulingDelay!.P99, 0, 10);
+        Assert.Equal((Verdict.Invalid, InvalidCause.Generator), (report.Verdict, report.Reasons[0].Cause));
     }
 
     [Fact]

@@ -128,7 +128,8 @@ internal sealed partial class Laws
         Expect(!hasFailed || report.Verdict == Verdict.Failed, 16, "Failures of the target or of a replica don't fail the run", Sentence);
 
         var isTooSlow = _case.Target.Latency > 1.5 && _case.Limits.Any(limit => limit.Place is not null);
-        var isInDoubt = Trouble is Trouble.CutOff or Trouble.Refused or Trouble.Firewall or Trouble.Late || _case.DronesGiveUpAt is not null;
+        var isInDoubt = Trouble is Trouble.CutOff or Trouble.Refused or Trouble.Firewall or Trouble.Late
+            || _case.DronesGiveUpAt is not null;
         Expect(!isTooSlow || !RanToItsEnd || report.Verdict == Verdict.Failed || (isInDoubt && report.Verdict == Verdict.Invalid),
             16, "A drone's trouble hides a slow target", Sentence);
     }

@@ -6,7 +6,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Oracles;
 
-/// <summary>Lets verdict.mjs predict verdicts from the JSON of reports. Its processes end with their input, and so with this one.</summary>
+/// <summary>Lets verdict.mjs predict verdicts from the JSON of reports. Its processes end with this one.</summary>
 internal static class VerdictScript
 {
     private static readonly ConcurrentBag<Process> Idle = [];

@@ -221,12 +221,13 @@ public class VerdictJudgeTests
     }
 
     [Theory]
-    [InlineData(10, true)]
-    [InlineData(1, true)]
-    [InlineData(0, false)]
-    public void Judge_RateTooLow_IsUndecidedIfAnyArrivalWasMissed(int missed, bool undecided)
+    [InlineData(10, 120, true)]
+    [InlineData(1, 99.5, true)]
+    [InlineData(1, 120, false)]
+    [InlineData(0, 100, false)]
+    public void Judge_RateTooLow_IsUndecidedIfLoadIsMissingOrTheFewMissedArrivalsWouldDo(int missed, double limit, bool undecided)
     {
-        var rate = Thresholds.That("pay rate > 120/s", new(StatisticKind.Rate), ">", 120);
+        var rate = Thresholds.That($"pay rate > {limit}/s", new(StatisticKind.Rate), ">", limit);
 
         var report = Arrivals(2, (drone, _) => Miss(drone.Iterate(100 - missed), missed), rate).Finish(2);
 

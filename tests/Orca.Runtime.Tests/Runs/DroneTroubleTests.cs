@@ -57,7 +57,7 @@ public sealed class DroneTroubleTests
     public async Task Run_DroneIsKilledAndLittleLoadIsMissing_PassesAndNamesIt(int starts)
     {
         _swarm.AddDrones(2);
-        var (_, result, _) = _swarm.Lead(DrivenSwarm.Plan(2, rate: 2, seconds: 30));
+        var (_, result, _) = _swarm.Lead(DrivenSwarm.Plan(2, rate: 2, seconds: 90));
         Assert.True(_swarm.World.Run(() => _swarm.Workers.Starts.Count >= starts, TimeSpan.FromMinutes(1)));
         _swarm.Drones["drone-2"].Kill();
 

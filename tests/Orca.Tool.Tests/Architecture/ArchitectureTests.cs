@@ -132,9 +132,9 @@ public sealed partial class ArchitectureTests
             where use.From.Subfolder == "Verdicts" && words.Contains(use.To.Type)
             select $"{use.Member} uses {use.To.Type}");
 
-        // The only texts that it reads are names.
+        // The only texts that it reads are names. A threshold's text is its name in the report's facts.
         Assert.Equal(
-            ["get_Limit", "get_Location", "get_Name", "get_Operator", "get_Scenario", "get_Step"],
+            ["get_Limit", "get_Location", "get_Name", "get_Operator", "get_Scenario", "get_Step", "get_Text"],
             calls.Where(called => called.ReturnType.MetadataType == MetadataType.String)
                 .Select(called => called.Name).Distinct().Order(StringComparer.Ordinal));
     }

@@ -128,7 +128,7 @@ internal sealed class LoadEngine : IAsyncDisposable
         _dispatcher.WakeNow();
     }
 
-    /// <summary>Begins anew to measure the process, and how long the users wait for a thread. Only the longest wait so far stays.</summary>
+    /// <summary>Begins anew to measure the process, and the users' waits for a thread. Only the longest wait so far stays.</summary>
     public DroneHealthProbe MeasureHealth() => _health =
         new(_options.Plan.Precision, _options.Clock, _dispatcher.RunAfterBacklog, _dispatcher.CountOccupiedThreads)
         {

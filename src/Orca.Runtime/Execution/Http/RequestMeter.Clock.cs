@@ -12,6 +12,9 @@ internal sealed partial class RequestMeter
     // When the headers had arrived, or 0 for a request that keeps the usual clock.
     private long _headersArrived;
 
+    // When the last read ended that had to wait for the body. It is null until the test gets a body to read.
+    private long? _lastWaitEnded;
+
     public WireTimes Wire { get; } = new();
 
     private long UnsentUnits => _headersArrived == 0 ? 0 : Math.Max(0, Wire.Written - _began);
@@ -25,16 +28,24 @@ internal sealed partial class RequestMeter
     {
         var unsent = _clock.Nanoseconds(UnsentUnits);
         var arrived = _clock.Nanoseconds((usual.Total >= 0 ? Wire.Arrived : _headersArrived) - _began);
-        var waited = Math.Min(usual.Time, unsent + Math.Max(0, usual.Time - arrived)) / WaitResolution * WaitResolution;
-        var time = usual.Time - waited;
+        var leftOut = Math.Min(usual.Time, unsent + Math.Max(0, usual.Time - arrived)) / WaitResolution * WaitResolution;
+        var time = usual.Time - leftOut;
         var firstByte = usual.Total >= 0 ? Math.Clamp(_clock.Nanoseconds(_headersArrived - _began) - unsent, 0, time) : time;
         return usual with
         {
             IsByKernel = true,
-            Waited = waited,
+            Waited = _lastWaitEnded is { } ended ? Math.Min(leftOut, FindOwnWaits(unsent, ended)) : leftOut,
             Connecting = Math.Min(usual.Connecting, firstByte),
             FirstByte = firstByte,
             Total = usual.Total >= 0 ? time : usual.Total,
         };
+    }
+
+    // While the test holds a body without reading it, the request waits for the test, and not for Orca.
+    private long FindOwnWaits(long unsent, long lastWaitEnded)
+    {
+        var forHeaders = Math.Max(0, _firstByte - _clock.Nanoseconds(_headersArrived - _began));
+        var forBody = _clock.Nanoseconds(Math.Max(0, lastWaitEnded - Wire.Arrived));
+        return (unsent + forHeaders + forBody) / WaitResolution * WaitResolution;
     }
 }

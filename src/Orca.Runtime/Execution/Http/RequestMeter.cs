@@ -160,6 +160,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         ChecksGraphQl = _isJudged = _isReading = false;
         _headersArrived = 0;
         Wire.Reset();
+        _lastWaitEnded = null;
         _began = _clock.Now;
     }
 
@@ -252,6 +253,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     /// <summary>Called when the test gets a body to read. A WebSocket's request is its handshake, so it has ended already.</summary>
     public void HandedOver()
     {
+        _lastWaitEnded = 0;
         if (HttpStream.IsWebSocket(_request!, _response!))
         {
             RecordResponse(_firstByte);
@@ -282,6 +284,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     public void EndRead()
     {
         _isReading = false;
+        _lastWaitEnded = _lastWaitEnded is null ? null : _clock.Now;
         if (!IsOpenEnded && IsAwaited)
         {
             user.Activity.EndRequest(_owner.Step, _turn);

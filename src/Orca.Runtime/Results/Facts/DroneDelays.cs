@@ -223,7 +223,9 @@ internal sealed class DroneDelays
 
     private static string WholePercent(double share) => Figures.Percent(Math.Round(share, 2));
 
-    private bool HaveWaitedForStreams(ScenarioMeasurement work) => work.Requests.Sum(http => http.StreamWaits - http.ByKernel) > 0
+    // The waits for streams share their histogram with those that the kernel's clock leaves out, so they must be most of it.
+    private bool HaveWaitedForStreams(ScenarioMeasurement work) =>
+        work.Requests.Sum(http => http.StreamWaits) > work.Requests.Sum(http => http.ByKernel)
         && new GeneratorDelay(Cpu: 0, MergeWaits(work).ValueAt(99) / 1e6, ReadUsualTime(work)).IsLong(_run.Plan.Limits);
 
     private static long FindEarlyDelay(LedgerMember member) =>

@@ -58,10 +58,6 @@ internal sealed class RunOutcome(
 
     public List<LoadShortfall> Shortfalls => field ??= Facts.Shortfalls.Find(this);
 
-    /// <summary>Gets whether any of the planned load wasn't sent, or too much was delayed.</summary>
-    public bool LacksLoad => LacksDrones || Outages.All.Count > 0
-        || Shortfalls.Exists(load => load.Kind == ShortfallKind.Arrivals || Verdicts.VerdictRule.IsMissing(load, Plan.Limits));
-
     /// <summary>Gets the limits that drones met. One in the warm-up changes no figure, unless the run never got further.</summary>
     public List<MachineLimit> MachineLimits => field ??=
         MachineLimit.Find([.. totals.Measured, .. totals.WarmUp.Where((_, i) => totals.Measured[i].Finished == 0)], ending.Limit);
@@ -87,6 +83,8 @@ internal sealed class RunOutcome(
         .. members.Where(member => !ending.IsProvisional && member.Newest is not { Header.Final: true }).Select(member => member.Key.Drone)
             .Concat(ending.Unfinished.Select(member => member.Drone)).Distinct().Order(StringComparer.Ordinal),
     ];
+
+    public bool LacksDrones => !Lost.IsEmpty || !Unfinished.IsEmpty || ending.GaveUp.Count > 0 || ending.WithoutPredecessors.Count > 0;
 
     /// <summary>Gets the results of the plan's thresholds. They follow from the other facts, and the rules need them.</summary>
     public ImmutableArray<ThresholdResult> Thresholds { get; private init; } = [];
@@ -127,8 +125,6 @@ internal sealed class RunOutcome(
     private Dictionary<LedgerMember, Snapshot?> Cut { get; init; } = [];
 
     private IEnumerable<LedgerMember> AllMembers => members.Concat(Cut.Keys);
-
-    private bool LacksDrones => !Lost.IsEmpty || !Unfinished.IsEmpty || ending.GaveUp.Count > 0 || ending.WithoutPredecessors.Count > 0;
 
     /// <summary>Returns the run with these results of its thresholds.</summary>
     public RunOutcome With(ImmutableArray<ThresholdResult> thresholds) => new(started, ending, totals, planned, series, members, events)

@@ -7,7 +7,7 @@ using Orca.Results.Verdicts;
 
 namespace Orca.Results.Findings;
 
-/// <summary>Words why a limit is in doubt, in the results of thresholds and in findings. The <see cref="Judgement"/> has decided it.</summary>
+/// <summary>Words why a limit is in doubt, in thresholds and findings. The <see cref="Judgement"/> has decided it.</summary>
 internal sealed class Blame(RunOutcome run)
 {
     /// <summary>Returns the run with the thresholds as its report shows them.</summary>
@@ -38,13 +38,13 @@ internal sealed class Blame(RunOutcome run)
                 + "which kept the users from sending their whole load"),
             (GeneratorTrouble.ExpiredToken, _) => But("some requests had no valid token"),
             (GeneratorTrouble.Busy, _) => But(DescribeBusy(threshold.Facts!)),
-            _ => But(run.LacksLoad ? "the drones didn't deliver the whole load" : "the run ended early"),
+            _ => But(LimitFacts.LacksLoad(run) ? "the drones didn't deliver the whole load" : "the run ended early"),
         };
 
         ThresholdResult But(string why) => result.Saying($"{ThresholdJudge.Was(result)}, but {why}.");
     }
 
-    /// <summary>Returns whether a finding in doubt is left out, because that of its limit or its drones counts the same failures.</summary>
+    /// <summary>Returns whether a finding in doubt is left out, because that of its trouble counts the same failures.</summary>
     public static bool IsReplaced(RunFinding finding) =>
         finding.Violation is { Planned: null, Trouble: GeneratorTrouble.OutOfResource or GeneratorTrouble.CutOff };
 
@@ -68,7 +68,8 @@ internal sealed class Blame(RunOutcome run)
             (_, DataGap.StarvedUsers) => Because(finding, LateDrones.Of(run)),
             (_, DataGap.LostRows) => Because(finding, LostDrones.Of(run)),
             (_, DataGap.StageInWarmUp) => finding with { Advice = new("shorten-warm-up", "Shorten the warm-up, or name a later stage.") },
-            (_, DataGap.Clocks) => finding with { Advice = new("use-one-clock", "Use one drone, or a Redis that is nearer to the drones.") },
+            (_, DataGap.Clocks) =>
+                finding with { Advice = new("use-one-clock", "Use one drone, or a Redis that is nearer to the drones.") },
             (_, DataGap.TooManySenders) => finding with { Advice = new("fewer-senders", "Let fewer users stamp their messages.") },
             (_, DataGap.MissingMessages) when QueueThresholds.QueueOf(violation.Planned, run.Judged) is { } queue =>
                 finding with { Advice = QueueRules.ExplainMissing(queue).Advice },
@@ -95,7 +96,7 @@ internal sealed class Blame(RunOutcome run)
             _ when run.Ending.GaveUp.Count > 0 => new NoLeader(),
             _ when scenarios.Any(run.Outages.AccountFor) => new RedisAway(run),
             _ when run.Judged.Delays.LostDrone && !wereMostMissed => LostDrones.Of(run),
-            _ => run.LacksLoad ? LateDrones.Of(run) : null,
+            _ => LimitFacts.LacksLoad(run) ? LateDrones.Of(run) : null,
         };
     }
 

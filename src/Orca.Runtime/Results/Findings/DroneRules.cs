@@ -56,7 +56,7 @@ internal static class DroneRules
         }
     }
 
-    /// <summary>Returns the drones that never connected, and those that worked on after their loss, if a violation is about them.</summary>
+    /// <summary>Returns the drones that never connected, and those that outlived their loss, if a violation is about them.</summary>
     public static IEnumerable<DroneTrouble> FindCutOff(RunOutcome run, Violation? violation = null)
     {
         if (run.Unreachable.Exists(IsMeant))

@@ -48,7 +48,7 @@ internal sealed class DataGaps(RunOutcome run, Violation one)
         _ => null,
     };
 
-    private bool IsBusy() => !_work.Delays.KeptUp(Set) || run.LacksLoad;
+    private bool IsBusy() => !_work.Delays.KeptUp(Set) || LimitFacts.LacksLoad(run);
 
     // During the run, some messages are always on their way.
     private bool DependsOnMissingMessages(Threshold planned, ThresholdResult result) =>

@@ -19,8 +19,15 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
 
     private bool IsUpperLimit => one.Planned?.Operator is "<" or "<=";
 
-    private double Timeout => run.Plan.Scenarios.Where(scenario => one.Scenario is JudgedWork.SwarmName || scenario.Name == one.Scenario)
+    private IEnumerable<StuckUsers> Stuck => _place.Judged.Stuck.Where(stuck => IsAbout(stuck.Scenario));
+
+    private double Timeout => run.Plan.Scenarios.Where(scenario => IsAbout(scenario.Name))
         .Min(scenario => scenario.Http.Timeout > TimeSpan.Zero ? scenario.Http.Timeout : TimeSpan.MaxValue).TotalMilliseconds;
+
+    /// <summary>Returns whether load is missing, a drone was away, or at least some number of arrivals wasn't sent.</summary>
+    public static bool LacksLoad(RunOutcome run, double arrivals = 0) => run.LacksDrones || run.Outages.All.Count > 0
+        || run.Shortfalls.Exists(load => VerdictRule.IsMissing(load, run.Plan.Limits))
+        || run.Shortfalls.Where(load => load.Kind == ShortfallKind.Arrivals).Sum(load => load.Iterations) >= Math.Max(1, arrivals);
 
     public ViolatedLimit Collect()
     {
@@ -36,12 +43,14 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
             Delay = type switch
             {
                 LimitType.Amount => MeasureAmount(),
-                LimitType.Time when one.Result is { Unit: "ms" } => MeasureTime(),
-                LimitType.Time => _place.Judged.Delays.Measure(_set, FindSilence()),
+                LimitType.Time when one.Result is { IsTime: true } => MeasureTime(),
+                LimitType.Time => Measure(FindSilence(), Stuck.Sum(stuck => stuck.Times)),
                 _ => failures?.Timeouts > 0 ? Measure(FindTimeout(), failures.Excess) : null,
             },
         };
     }
+
+    private bool IsAbout(string scenario) => one.Scenario is JudgedWork.SwarmName || scenario == one.Scenario;
 
     private LimitType FindType() => one.Rule switch
     {
@@ -62,7 +71,7 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
         { Value: null } => NeverOccurred() ? LimitType.Certain : LimitType.Amount,
         _ when statistic.Work is not null => result.Value >= result.Limit ? LimitType.Certain : LimitType.Observation,
         { Unknown: true, IsBrokenAnyway: false } => LimitType.Amount,
-        { Unit: "ms" } when IsUpperLimit => LimitType.Time,
+        { IsTime: true } when IsUpperLimit => LimitType.Time,
         _ when statistic.Kind == StatisticKind.Stuck => LimitType.Time,
         _ when statistic.Kind == StatisticKind.Dropped => LimitType.Amount,
         _ when ThresholdJudge.IsAmount(statistic) && !one.Planned!.InPercent && result.Value <= result.Limit => LimitType.Amount,
@@ -82,7 +91,7 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
         [
             (GeneratorTrouble.OutOfResource, _place.MachineLimits.Count > 0),
             (GeneratorTrouble.CutOff, run.Unreachable.Concat(run.CutOff).Any(drone => drone.IsIn(one.Planned?.Location))),
-            (GeneratorTrouble.MissingLoad, _place.LacksLoad || (run.EndedEarly && one.Result is not { EndedRun: true })),
+            (GeneratorTrouble.MissingLoad, LacksLoad(_place, CountExcessAmount()) || (run.EndedEarly && one.Result is not { EndedRun: true })),
             (GeneratorTrouble.ExpiredToken, _place.Judged.Swarm.Tokens?.Lapsed > 0),
         ];
         return troubles.Where(each => each.HasIt).Select(each => each.Trouble);
@@ -93,36 +102,40 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
         // Work that the end has cut took the grace period at least.
         var isCut = _set.Finished == 0 || one.Rule == Rule.PollsUnfinished;
         var time = Math.Max(DroneDelays.ReadUsualTime(_set), isCut ? run.Plan.Grace.TotalMilliseconds : 0);
-        var excess = one switch
-        {
-            { Result.Unknown: true } => _set.Dropped + _set.Interrupted,
-            { Rule: Rule.ArrivalsDropped } or { Planned.Statistic.Kind: StatisticKind.Dropped } => _set.Dropped,
-            { Result.Margin: { } margin } => -margin * _set.Started,
-            _ => _set.Started,
-        };
-        return Measure(time, excess);
+        return Measure(time, CountExcessAmount());
     }
+
+    /// <summary>Estimates how many more iterations a limit on an amount would have needed.</summary>
+    private double CountExcessAmount() => one switch
+    {
+        { Result.Unknown: true } => _set.Dropped + _set.Interrupted,
+        { Rule: Rule.ArrivalsDropped } or { Planned.Statistic.Kind: StatisticKind.Dropped } => _set.Dropped,
+        { Planned.Statistic.Kind: StatisticKind.Count, Result: { Margin: { } margin, Value: { } count } result } =>
+            Math.Min(-margin * _set.Started, result.Limit - count),
+        { Result.Margin: { } margin } => -margin * _set.Started,
+        _ => _set.Started,
+    };
 
     // Think time would make the bound wider, though Orca can only have delayed the rest.
     private GeneratorDelay MeasureTime()
     {
-        var (planned, work) = (one.AsJudged, _place.Judged);
+        var planned = one.AsJudged;
+        var ofActive = planned with { Statistic = planned.Statistic with { OfActive = true } };
         var hasThinking = _set.Thinking is not null && planned is { Step: null, Statistic: { Of: null, OfRequests: null, Name: null } };
-        var active = hasThinking ? ThresholdEvaluator.Read(planned with { Statistic = planned.Statistic with { OfActive = true } }, work) : null;
-        var time = Math.Min(one.Result!.Value!.Value, active?.Value ?? double.MaxValue);
+        var active = hasThinking ? ThresholdEvaluator.Read(ofActive, _place.Judged).Value : null;
+        var time = Math.Min(one.Result!.Value!.Value, active ?? double.MaxValue);
         return Measure(time, one.Result.Excess ?? _set.Started);
     }
 
-    /// <summary>Returns for how long the first user that got stuck, or the first that timed out, has waited.</summary>
+    /// <summary>Returns for how long the first stuck user has waited. A user is stuck after a second at the earliest.</summary>
     private double FindSilence()
     {
-        var since = _place.Judged.Stuck.Where(stuck => one.Scenario is JudgedWork.SwarmName || stuck.Scenario == one.Scenario)
-            .Min(stuck => (TimeSpan?)stuck.Since);
+        var since = Stuck.Min(stuck => (TimeSpan?)stuck.Since);
         var untilCanceled = (run.Ending.RunTime + run.Plan.Grace - since)?.TotalMilliseconds ?? 0;
         return Math.Max(1000, Math.Min(untilCanceled, FindTimeout()));
     }
 
-    /// <summary>Returns the shortest timeout that was reached. A test can have its own, which only the times of its failures show.</summary>
+    /// <summary>Returns the shortest timeout that was reached. Only the times of failures show a test's own.</summary>
     private double FindTimeout()
     {
         IEnumerable<(Dictionary<string, ErrorCount> Errors, Histogram Times)> places =
@@ -138,11 +151,20 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
     /// <summary>Measures the drones' delay beside a time, for a limit that would hold without some of its work.</summary>
     private GeneratorDelay Measure(double time, double excess)
     {
-        var share = (excess - FewSamples) / Math.Max(1, Math.Max(_set.Started, one.Result?.Times ?? 0));
+        // The probe samples time, and so much work can have been done in the little time that it takes at the run's highest rate.
+        var perIteration = Math.Max(1, (one.Result?.Times ?? 0) / Math.Max(1.0, _set.Started));
+        var atHighestRate = FindHighestRate() * (run.Ending.RunTime - run.Plan.WarmUp).TotalSeconds;
+        var share = (excess - FewSamples) / (perIteration * Math.Max(1, Math.Max(_set.Started, atHighestRate)));
         return _place.Judged.Delays.Measure(_set, time, share, withEarlyWork: CountEarlyWork() >= excess);
     }
 
-    /// <summary>Counts the limit's work that can have run before the measured time: in the warm-up, or while the first users started.</summary>
+    private double FindHighestRate() => (
+        from interval in run.Series.Closed
+        where !interval.Correction && interval.To > run.Plan.WarmUp && interval.To - interval.From >= run.Started.Interval
+        let started = interval.Scenarios.Where(scenario => IsAbout(scenario.Name)).Sum(scenario => scenario.Started)
+        select started / (interval.To - interval.From).TotalSeconds).DefaultIfEmpty().Max();
+
+    /// <summary>Counts the limit's work that can have run in the warm-up, or while the first users started.</summary>
     private long CountEarlyWork()
     {
         if (one.Rule == Rule.StartsFailed || !ReferenceEquals(_set, _place.Judged.FindScenario(one.Scenario))

@@ -9,9 +9,6 @@ namespace Orca.Results.Verdicts;
 /// <summary>The rules that a run must keep, as docs/reference/how-it-measures.md lists them. They don't ask who is to blame.</summary>
 internal sealed class Rules(RunOutcome run, int scenario)
 {
-    /// <summary>The fewest iterations whose loss lets a few failed starts fail the run.</summary>
-    private const int FewIterations = 10;
-
     private readonly string _name = run.Plan.Scenarios[scenario].Name;
     private readonly ScenarioCompleteness _load = run.Judged.GetLoad(scenario);
     private readonly ScenarioMeasurement _work = run.Totals.Measured[scenario];
@@ -55,7 +52,8 @@ internal sealed class Rules(RunOutcome run, int scenario)
         var unfinished = _load.IterationsPlanned - _load.IterationsFinished ?? 0;
         var unfinishedByStarts = unfinished > 0 && _work.Interrupted == 0
             && _starts.Explain(TimeSpan.FromMilliseconds(unfinished * _work.ServiceOk.Mean / 1e6));
-        var startsCostLoad = unfinishedByStarts || new Shortfalls(run, scenario).OfFailedStarts?.Iterations >= FewIterations;
+        var startsCostLoad = unfinishedByStarts
+            || new Shortfalls(run, scenario).OfFailedStarts?.Iterations >= VerdictRule.FewIterations;
         return
         [
             (Rule.StuckUsers, AreTooManyStuck()),

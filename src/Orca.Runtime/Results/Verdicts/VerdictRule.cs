@@ -5,10 +5,10 @@ namespace Orca.Results.Verdicts;
 /// <summary>The rule of the verdict, as docs/reference/how-it-measures.md states it. It reads only what the report stores.</summary>
 internal static class VerdictRule
 {
+    public const int FewIterations = 10;
+
     /// <summary>How many times the allowed share of missing load is too much for users that wait, and for a few iterations.</summary>
     private const int WideBound = 5;
-
-    private const int FewIterations = 10;
 
     public static Verdict Decide(VerdictFacts facts)
     {

@@ -28,14 +28,13 @@ public sealed class KernelClockTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Body_LiesUnread_CountsAsWaited(bool usesTls)
+    public async Task Body_LiesUnread_CountsNeitherAsTheRequestsTimeNorAsOrcasWait(bool usesTls)
     {
         var (http, usual) = await LeaveUnreadAsync(usesTls, TrustsAny);
 
         Assert.Equal((3, 0), (http.ByKernel, http.StreamWaits));
-        AssertAtLeast(Pause / 2, http.Waited.Max);
         AssertAtLeast(Pause, http.Total.Min);
-        Assert.InRange((long)(http.Total.Sum + http.Waited.Sum), 6 * Nanoseconds(Pause), usual);
+        AssertAtLeast(Pause, usual - (long)(http.Total.Sum + http.Waited.Sum));
         Assert.InRange(http.FirstByte.Max, 1, http.Total.Max - Nanoseconds(Pause / 2));
     }
 
@@ -225,7 +224,7 @@ public sealed class KernelClockTests : IDisposable
             .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
     }
 
-    /// <summary>The body comes a pause after the headers, and the test reads it a pause later. Also returns the iterations' time.</summary>
+    /// <summary>The body comes a pause after the headers, and is read a pause later. Also returns the iterations' time.</summary>
     private async Task<(HttpMeasurement Http, long Usual)> LeaveUnreadAsync(bool usesTls, HttpSettings http)
     {
         using SemaphoreSlim hasHeaders = new(0), isSent = new(0);
