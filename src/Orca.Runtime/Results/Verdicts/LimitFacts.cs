@@ -155,7 +155,9 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
         var perIteration = Math.Max(1, (one.Result?.Times ?? 0) / Math.Max(1.0, _set.Started));
         var atHighestRate = FindHighestRate() * (run.Ending.RunTime - run.Plan.WarmUp).TotalSeconds;
         var share = (excess - FewSamples) / (perIteration * Math.Max(1, Math.Max(_set.Started, atHighestRate)));
-        return _place.Judged.Delays.Measure(_set, time, share, withEarlyWork: CountEarlyWork() >= excess);
+
+        // Within a stall, the probe's delays fall to zero. Half of that time gives their median.
+        return _place.Judged.Delays.Measure(_set, time, share / 2, withEarlyWork: CountEarlyWork() >= excess);
     }
 
     private double FindHighestRate() => (
