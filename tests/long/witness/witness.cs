@@ -377,6 +377,7 @@ static string WithoutTimes(string text)
 
     // Whether the drones' first second is slow depends on the machine.
     text = Regex.Replace(text, @"^ +· The p99 was # at first,[^·]*?a\s+few\s+seconds\.\n", "", RegexOptions.Multiline);
+    text = Regex.Replace(text, @"^ +· Requests waited # inside Orca.*\n", "", RegexOptions.Multiline);
 
     // A late start gives this event a time, and moves the break in the line after it.
     text = Regex.Replace(text, @" +(# )?· The load starts", "    # · The load starts");
