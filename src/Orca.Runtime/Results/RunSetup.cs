@@ -20,7 +20,9 @@ public sealed record RunSetup
     /// <summary>Gets the method and the path of a URL's request, such as <c>GET /cart</c>; otherwise <see langword="null"/>.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>Gets the clock of the requests; <see langword="null"/> without any response, and before 3.0, which had the usual one.</summary>
+    /// <summary>
+    /// Gets the clock of the requests; <see langword="null"/> without any response, and before 3.0, which had the usual one.
+    /// </summary>
     public RequestClock? Clock { get; init; }
 
     /// <summary>Returns the clock of a run's requests, or null if it had no response.</summary>

@@ -58,7 +58,7 @@ internal sealed record MetricChange(FinalFigures Subject, string Metric, int Las
         Subject is { Scenario: null } or { Kind: SubjectKind.Scenario } ? Subject.Name : $"{Subject.Scenario}/{Subject.Name}";
 
     /// <summary>Finds the changes in comparable runs, which are given oldest first.</summary>
-    /// <remarks>The times of an endpoint are compared only between runs with the same clock, if <paramref name="clocks"/> has them.</remarks>
+    /// <remarks>With <paramref name="clocks"/>, an endpoint's times are compared only among runs with the same one.</remarks>
     /// <returns>A list for each cause, the latest first. Each begins with the change that describes it best.</returns>
     public static List<List<MetricChange>> FindByCause(IReadOnlyList<List<FinalFigures>> runs, IReadOnlyList<RequestClock?>? clocks = null)
     {

@@ -26,7 +26,8 @@ internal static partial class SocketCalls
     public static void NeverBlock(int socket) => Epoll.Checked(Control(socket, SetFlags, Epoll.NonBlocking));
 
     // sendto(2)
-    public static int Send(int socket, ReadOnlySpan<byte> bytes) => Transfer(IsX64 ? 44 : 206, socket, bytes, bytes.Length, bytes.Length, NoSignal);
+    public static int Send(int socket, ReadOnlySpan<byte> bytes) =>
+        Transfer(IsX64 ? 44 : 206, socket, bytes, bytes.Length, bytes.Length, NoSignal);
 
     // recvfrom(2)
     public static int Receive(int socket, Span<byte> buffer) => Transfer(IsX64 ? 45 : 207, socket, buffer, buffer.Length, buffer.Length, 0);
