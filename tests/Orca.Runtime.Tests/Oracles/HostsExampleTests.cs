@@ -32,6 +32,15 @@ public sealed class HostsExampleTests
     }
 
     [Fact]
+    public void Verdict_RequestsOfACutOffDroneHangUntilItIsReplaced_IsInvalid()
+    {
+        var report = Run(Shop(Near, Near, new(0.001, Trouble.CutOff) { At = 3 }) with { Timeout = 60, Limits = [Errors] });
+
+        Assert.Equal((Verdict.Invalid, "check-lost-drone"), (report.Verdict, report.Sentence.AdviceCode));
+        Assert.Contains("requests may never have reached it", $"{report.Sentence}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Threshold_OnlyAFarDroneBreaksIt_FailsAndNamesTheDistance()
     {
         var report = Run(Shop(Near, Near, Near, Near, new(0.25)) with { Limits = [Time] });

@@ -55,6 +55,13 @@ internal sealed class DroneWork(RunOutcome run, LedgerMember member, ReportedDro
     /// <summary>Gets whether it was declared lost, and has reported work afterwards.</summary>
     public bool HasOutlivedLoss => run.HasLost(member) && BeforeLoss != _newest;
 
+    /// <summary>Gets the requests that it had to cancel, including the warm-up.</summary>
+    public long Unanswered => Requests.Sum(http => http.Cut);
+
+    /// <summary>Gets whether its network may have swallowed more requests than the run can lack. They fail no limit on errors.</summary>
+    public bool HasLostRequests => HasOutlivedLoss
+        && Unanswered > (1 - run.Plan.Limits.Delivered) * run.Drones.SelectMany(drone => drone.Requests).Sum(http => http.Requests);
+
     /// <summary>Gets its work up to its loss, or null if it had reported none by then.</summary>
     public Snapshot? BeforeLoss => member.WasLostAtOnce ? null : member.BeforeLoss ?? _newest;
 

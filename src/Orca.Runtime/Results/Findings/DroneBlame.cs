@@ -50,7 +50,7 @@ internal sealed class DroneBlame(RunOutcome run, Judgement judged, Func<RunOutco
     {
         var explained = Explain(trouble);
         var hasDoubts = trouble.CastsDoubt && judged.Violations.Exists(one => one.Trouble == GeneratorTrouble.CutOff);
-        return hasDoubts || trouble is UnreachableDrones ? Severity.Failed : explained;
+        return hasDoubts || trouble is UnreachableDrones or CutOffDrones { HaveLostRequests: true } ? Severity.Failed : explained;
     }
 
     /// <summary>Changes the findings that a trouble explains, and returns their highest severity; null if there are none.</summary>

@@ -61,13 +61,16 @@ internal sealed record CutOffDrones(List<DroneWork> Work) : DroneTrouble("drone-
 
     public override (string, double?)[] Values => [("since", Since.TotalMilliseconds)];
 
+    public bool HaveLostRequests => Work.Exists(drone => drone.HasLostRequests);
+
     private TimeSpan Since => Work.Select(drone => drone.Member)
         .Min(member => member.WasLostAtOnce ? TimeSpan.Zero : (member.BeforeLoss ?? member.Newest!).Header.RunTime);
 
     public override Snapshot? Keep(DroneWork drone) => drone.BeforeLoss;
 
     public override string Describe() => $"Orca lost {Names(Drones)} after {Figures.Clock(Since)}."
-        + (IsReason ? " The failures there from then on may be those of its network, so they don't count against the target." : "");
+        + (IsReason ? " The failures there from then on may be those of its network, so they don't count against the target." : "")
+        + (HaveLostRequests ? $" {Figures.Count(Work.Sum(drone => drone.Unanswered), "request")} may never have reached it." : "");
 }
 
 internal sealed record FailingDrones(Concentration Found, string Code, Severity Severity) : DroneTrouble(Code, Severity, Found.Drones)

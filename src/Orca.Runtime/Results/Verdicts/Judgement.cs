@@ -75,6 +75,7 @@ internal sealed class Judgement
             ("generator-limit", run.MachineLimits.Count > 0),
             ("drones-gave-up", run.Ending.GaveUp.Count > 0),
             ("drone-unreachable", run.Unreachable.Count > 0),
+            ("drone-lost", run.CutOff.Exists(drone => drone.HasLostRequests)),
             ("token-missing", run.Judged.Swarm.Tokens?.Lapsed > 0),
             ("target-unused", UnseenTarget.WasMissed(run)),
             ("target-silent", UnseenTarget.WasSilent(run)),
