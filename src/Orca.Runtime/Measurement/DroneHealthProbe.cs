@@ -66,6 +66,7 @@ internal sealed class DroneHealthProbe
     /// <summary>Returns the state so far. Thread-safe.</summary>
     public DroneHealth Sample()
     {
+        _probe.RecordWaiting();
         var delays = new Histogram(_delays.Precision);
         delays.Add(_delays);
         var machine = ReadMachine();

@@ -12,38 +12,62 @@ internal sealed class SchedulingProbe(Histogram delays, TimeSpan period, TimePro
     // A limit for when the whole machine was suspended: enough to show in every percentile.
     private const int MaxRecords = 10_000;
 
-    private long _since;
+    private readonly Lock _lock = new();
+    private long? _since;
     private long _ran = clock.GetTimestamp();
-    private int _isQueued;
+    private TimeSpan _recorded;
 
     /// <summary>Queues the item that was due at a timestamp, unless it is still waiting from before.</summary>
     public void Queue(long due)
     {
-        if (Interlocked.Exchange(ref _isQueued, 1) == 1)
+        lock (_lock)
         {
-            return;
+            if (_since is not null)
+            {
+                return;
+            }
+
+            // A caller that is late by more than a period was held up with the whole process. That delay counts too, from the end of
+            // the previous measurement on.
+            var now = clock.GetTimestamp();
+            var free = Math.Max(due, _ran);
+            (_since, _recorded) = (clock.GetElapsedTime(free, now) > period ? free : now, TimeSpan.Zero);
         }
 
-        // A caller that is late by more than a period was held up with the whole process. That delay counts too, from the end of
-        // the previous measurement on.
-        var now = clock.GetTimestamp();
-        var free = Math.Max(due, _ran);
-        _since = clock.GetElapsedTime(free, now) > period ? free : now;
         queue(this);
+    }
+
+    /// <summary>Records the wait so far of an item that hasn't run yet. On a starved drone, it may not run before the end.</summary>
+    public void RecordWaiting()
+    {
+        lock (_lock)
+        {
+            if (_since is { } since && clock.GetElapsedTime(since) is var delay && delay >= _recorded + period)
+            {
+                Record(delay);
+            }
+        }
     }
 
     public void Execute()
     {
-        _ran = clock.GetTimestamp();
-        var delay = clock.GetElapsedTime(_since, _ran);
-        delays.Record((long)delay.TotalNanoseconds);
-
-        // Items that would have been queued meanwhile would have waited too.
-        for (var records = 1; (delay -= period) >= period && records < MaxRecords; records++)
+        lock (_lock)
         {
-            delays.Record((long)delay.TotalNanoseconds);
+            _ran = clock.GetTimestamp();
+            Record(clock.GetElapsedTime(_since!.Value, _ran));
+            _since = null;
+        }
+    }
+
+    // Items that would have been queued meanwhile would have waited too.
+    private void Record(TimeSpan delay)
+    {
+        delays.Record((long)delay.TotalNanoseconds);
+        for (var records = 1; delay - (records * period) >= _recorded + period && records < MaxRecords; records++)
+        {
+            delays.Record((long)(delay - (records * period)).TotalNanoseconds);
         }
 
-        Volatile.Write(ref _isQueued, 0);
+        _recorded = delay;
     }
 }

@@ -42,6 +42,24 @@ public class DroneHealthProbeTests
     }
 
     [Fact]
+    public void Sample_WhileTheProbeStillWaits_HasItsDelayAndCountsEachPeriodOnce()
+    {
+        var health = new DroneHealthProbe(4, _clock, _pool.Enqueue);
+        health.Advance(_clock.GetTimestamp());
+        foreach (var seconds in (int[])[1, 2, 3])
+        {
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            var delays = health.Sample().SchedulingDelay;
+            Assert.Equal((50 * seconds, seconds * 1_000_000_000L), (delays.Count, delays.Max));
+        }
+
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        _pool.Dequeue().Execute();
+
+        Assert.Equal(200, health.Sample().SchedulingDelay.Count);
+    }
+
+    [Fact]
     public void Queue_LateByMoreThanAPeriod_CountsTheDelayOfTheTimer()
     {
         var delays = new Histogram(4);
