@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
 using Orca.Diagnostics.Claims;
 using Orca.Diagnostics.Counting;
 using Orca.Diagnostics.Model;
 using Orca.Diagnostics.Rules;
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Counts;
 using Orca.Results.Merging;
@@ -15,12 +17,13 @@ namespace Orca.Diagnostics;
 /// <param name="sources">The sources.</param>
 /// <param name="watchedBefore">Whether an earlier run of a series had the sources, so that a missing one is only a gap.</param>
 internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, bool watchedBefore = false)
-    : ISeriesSource, ICountSource, IAsyncDisposable
+    : ITargetSource, ICountSource, IAsyncDisposable
 {
     private readonly TargetModel _model = new();
     private readonly Lock _lock = new();
     private RunPlan? _plan;
     private DateTimeOffset? _start;
+    private RunPlan? _running;
     private int _nextInterval;
     private Observations? _seen;
     private CountTally? _tally;
@@ -78,6 +81,7 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
         lock (_lock)
         {
             (_start, _nextInterval) = (started.StartTime - SwarmAhead, Math.Max(_nextInterval, started.EarlierIntervals));
+            _running = started.Plan;
         }
 
         _model.Begin(Sampling);
@@ -132,8 +136,28 @@ internal sealed class DiagnosisSink(IReadOnlyList<IDiagnosisSource> sources, boo
     {
         lock (_lock)
         {
-            return _start is { } start ? TargetSeries.From(_model.Read(start + from, start + to)) : [];
+            if (_start is not { } start)
+            {
+                return [];
+            }
+
+            // A query of the plan replaces the series with its name.
+            var values = _model.Read(start + from, start + to);
+            var cpu = _running!.Thresholds.Any(one => one.Statistic is { IsOfTarget: true, Name: TargetMetricReader.Cpu });
+            return TargetSeries.ListCpuShares(cpu ? values : []).Concat(TargetSeries.From(values))
+                .Where(value => !_running.TargetMetrics.ContainsKey(value.Name));
         }
+    }
+
+    public async Task<ImmutableArray<SeriesValue>> CompleteAsync(EndedLoad load, CancellationToken ct)
+    {
+        // It isn't known yet whether the run has trouble, for which the diagnosis needs the details.
+        if (load.Plan.Thresholds.Any(threshold => TargetMetricReader.IsOfProcess(threshold, load.Plan)))
+        {
+            await CompleteAsync(load.StartTime, load.Intervals, needsDetails: Goal != WatchGoal.Counts, ct).ConfigureAwait(false);
+        }
+
+        return [];
     }
 
     public async Task<TargetWork?> CountAsync(EndedLoad load, CancellationToken ct)

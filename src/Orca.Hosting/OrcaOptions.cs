@@ -108,6 +108,9 @@ public sealed class OrcaOptions
     /// <summary>Gets or sets the token that a service must send with its data to <see cref="DiagnoseOtlp"/>. Default: none on loopback, otherwise a random one.</summary>
     public string? DiagnoseOtlpToken { get; set; }
 
+    /// <summary>Gets the Prometheus server that answers the queries in a plan's <c>targetMetrics</c>. Default: none.</summary>
+    public PrometheusOptions Prometheus { get; } = new();
+
     /// <summary>Gets the only .NET processes that this host's watcher may profile, by name or ID. Default: none.</summary>
     public IList<string> WatchedProcesses { get; } = [];
 

@@ -69,7 +69,7 @@ internal sealed class HomePage(
             <header><h2>{HistoryPart.BreakAtDots(report.Name)}</h2><small>{NameOwner(report)}</small><p>{report.Sentence.Text}</p>
             <span class="verdict {HistoryEntry.GetTone(report)}">{view.Word}</span></header>
             """);
-        LoadShape.Of(plan.Scenarios, view.Changes)?.Draw(report.RunTime, page);
+        LoadShape.Of((view.Expected ?? plan).Scenarios, view.Changes)?.Draw(report.RunTime, page);
         page.Add($"""
             <dl><div><dt>rate now</dt><dd>{Figures.Rate(view.Latest?.Rate ?? 0)}</dd></div>
             <div><dt>p99 now{WorkText.Qualify(view.Latest?.Active)}</dt><dd>{Figures.Time(view.LatestP99)}</dd></div>

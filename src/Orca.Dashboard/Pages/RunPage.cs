@@ -51,7 +51,7 @@ internal static class RunPage
     {
         State = view.State,
         HasLinks = true,
-        Duration = view.Progress?.Plan is { Iterations: null } plan ? plan.Duration : null,
+        Duration = view.Expected is { Iterations: null } plan ? plan.Duration : null,
         Actions = visit.MayOperate ? PageFrame.Part(part => WriteActions(visit, view, part)) : Trusted.None,
         Steering = visit.MaySteer && view.Changeable.Any() ? PageFrame.Part(part => WriteSteering(view, part)) : Trusted.None,
     });
@@ -89,9 +89,16 @@ internal static class RunPage
     private static List<string[]> GetChanges(RunView view, bool resumes)
     {
         List<string[]> changes = [.. view.Changeable.Where(scenario => scenario.End > view.Report.RunTime).Select(scenario => (string[])[scenario.Name, resumes ? BeforePause(scenario) : ManualLoad.Pause])];
-        return view.Changeable.Count() == view.Report.Scenarios.Length && changes.Count > 1 && changes.TrueForAll(change => change[1] == changes[0][1]) ? [[LoadChange.AllScenarios, changes[0][1]]] : changes;
 
-        string BeforePause(Scenario scenario) => view.Changes.LastOrDefault(change => change.AppliesTo(scenario.Name) && change.Load != ManualLoad.Pause)?.Load ?? ManualLoad.Planned;
+        // A rate for all scenarios would be the workload's total.
+        var areAlike = view.Progress!.Plan.Workload is null
+            || changes.TrueForAll(change => change[1] is ManualLoad.Pause or ManualLoad.Planned);
+        return areAlike && view.Changeable.Count() == view.Report.Scenarios.Length && changes.Count > 1
+            && changes.TrueForAll(change => change[1] == changes[0][1]) ? [[LoadChange.AllScenarios, changes[0][1]]] : changes;
+
+        string BeforePause(Scenario scenario) => view.Changes
+            .LastOrDefault(change => change.IsByHand && change.AppliesTo(scenario) && change.Load != ManualLoad.Pause)
+            ?.LoadOf(scenario).Text ?? ManualLoad.Planned;
     }
 
     private static void WriteSteering(RunView view, Markup page)
@@ -100,7 +107,9 @@ internal static class RunPage
         page.Add($"<form id=\"change\" data-kept data-scenario=\"{first.Name}\"><label for=\"new-load\">New load</label>");
         if (scenarios.Length > 1)
         {
-            page.Add($"<select id=\"scenario\" aria-label=\"Scenario to change\"><option value=\"{LoadChange.AllScenarios}\" data-scope=\"all\">each scenario</option>");
+            var all = view.Progress.Plan.Workload is null ? "each scenario" : "the workload";
+            page.Add($"<select id=\"scenario\" aria-label=\"Scenario to change\">");
+            page.Add($"<option value=\"{LoadChange.AllScenarios}\" data-scope=\"all\">{all}</option>");
             foreach (var scenario in view.Changeable)
             {
                 page.Add($"<option value=\"{scenario.Name}\" data-scope=\"s{scenarios.IndexOf(scenario)}\">{scenario.Name}</option>");

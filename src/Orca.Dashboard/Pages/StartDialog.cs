@@ -151,7 +151,7 @@ internal static class StartDialog
 
     public static string Preview(RunPlan plan, string command) => PageFrame.Part(page =>
     {
-        if (LoadShape.Of(plan.Scenarios, []) is { } shape)
+        if (LoadShape.Of(ScenarioOrder.Expect(plan, []).Scenarios, []) is { } shape)
         {
             var peak = shape.Asked.Max(point => point[1]);
             var others = shape.IsRate && plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is UsersStage or IterationsStage)) ? ", besides the stages with users" : "";

@@ -76,7 +76,7 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
         var page = new Markup();
         RunPage.WriteContent(visit, view, page);
         var report = view.IsOver ? view.Report : view.Report with { Intervals = [.. view.Report.Intervals.Where(interval => Milliseconds(interval.To) > after)] };
-        var scenarios = view.Progress?.Plan.Scenarios.Where((_, i) => scope == "all" || scope == $"s{i}").ToList();
+        var scenarios = view.Expected?.Scenarios.Where((_, i) => scope == "all" || scope == $"s{i}").ToList();
         var news = new
         {
             State = view.Word,
@@ -86,7 +86,7 @@ internal sealed class RunFeed(TimeProvider clock, CancellationToken stopping)
             Ink = RunPage.GetInk(report),
 
             // The length of a stage with fixed iterations is only its time limit.
-            Seconds = view.Progress?.Plan.Scenarios.Max(scenario => scenario.Load[^1] is IterationsStage ? 0 : scenario.End.TotalSeconds),
+            Seconds = view.Expected?.Scenarios.Max(scenario => scenario.Load[^1] is IterationsStage ? 0 : scenario.End.TotalSeconds),
             Shape = LoadShape.Of(scenarios ?? [], view.Changes),
             Page = PageData.Compress(json => json.WriteString("html", JsonEncodedText.Encode(page.ToString(), Visit.JsonOptions.Encoder))),
             Blocks = PageData.Blocks(report, id => report.StartTime is not null && (view.IsOver || id is "run" or "series" || id == scope))

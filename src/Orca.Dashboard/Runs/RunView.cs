@@ -31,6 +31,9 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
 
     public ImmutableArray<LoadChange> Changes => Progress?.Document.AllChanges ?? [];
 
+    /// <summary>Gets the plan with the starts of followers, as they were or are expected; null if the run is over.</summary>
+    public RunPlan? Expected => Progress?.Plan is { HasFollowers: true } plan ? ScenarioOrder.Expect(plan, Changes) : Progress?.Plan;
+
     /// <summary>Gets the scenarios whose load can be changed now.</summary>
     public IEnumerable<Scenario> Changeable => Progress is { Report: not null, Document: { Phase: RunPhase.Running } }
         ? Progress.Plan.Scenarios.Where(scenario => !scenario.Load.Any(stage => stage is IterationsStage))
@@ -69,7 +72,8 @@ internal sealed record RunView(RunReport Report, string? State = null, RunProgre
     }
 
     public bool IsPausedAt(TimeSpan time) =>
-        Changeable.Any() && Changeable.All(scenario => Changes.LastOrDefault(change => change.AppliesTo(scenario.Name) && change.From <= time)?.Load == ManualLoad.Pause);
+        Changeable.Any() && Changeable.All(scenario =>
+            Changes.LastOrDefault(change => change.AppliesTo(scenario) && change.From <= time)?.Load == ManualLoad.Pause);
 
     /// <summary>Returns the last view of a run that ends without a report.</summary>
     public RunView EndedBy(Problem problem) => new(Saying(null, Verdict.Aborted, new(problem.What) { Advice = problem.Advice }).Report);

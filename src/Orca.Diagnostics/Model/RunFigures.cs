@@ -50,7 +50,7 @@ internal sealed record RunFigures
         return new()
         {
             RunTime = report.RunTime.TotalSeconds,
-            WarmUp = report.WarmUp.TotalSeconds,
+            WarmUp = report.WarmUpEnd.TotalSeconds,
             ColdUntil = patterns[true].Max(pattern => pattern.To?.TotalSeconds),
             HasPattern = patterns[false].Any(),
             Limits = [.. failed.Select(threshold => ReadLimit(threshold, report)).OfType<BrokenLimit>()],

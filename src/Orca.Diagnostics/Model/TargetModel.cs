@@ -180,6 +180,7 @@ internal sealed class TargetModel : ObservationSink
                 .. from service in _services
                    from series in service.Series
                    let mean = ServiceView.Mean(series.Samples, Seconds(@from), Seconds(to))
+                       ?? (series is { Signal: Signal.Processors, Samples: [.., var latest] } ? latest.Mean : (double?)null)
                    where mean is not null
                    select (service.Name, series.Signal, mean.Value),
             ];

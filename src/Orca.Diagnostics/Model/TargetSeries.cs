@@ -1,3 +1,4 @@
+using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Series;
 
@@ -37,5 +38,16 @@ internal static class TargetSeries
         {
             Owner = value.Service,
             Figure = shown.Figure,
+        };
+
+    /// <summary>Returns each service's CPU as a share of what it may use: its container's quota, or its processors.</summary>
+    public static IEnumerable<SeriesValue> ListCpuShares(IEnumerable<(string Service, Signal Signal, double Mean)> values) =>
+        from service in values.GroupBy(value => value.Service)
+        let allowed = service.Where(value => value.Signal is Signal.CpuLimit or Signal.Processors).Min(value => (double?)value.Mean)
+        where allowed > 0
+        from used in service.Where(value => value.Signal == Signal.Cpu)
+        select new SeriesValue(RunSeries.Target, TargetMetricReader.Cpu, RunSeries.Share, SeriesKind.Level, used.Mean / allowed.Value)
+        {
+            Owner = service.Key,
         };
 }

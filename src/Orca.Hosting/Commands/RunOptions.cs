@@ -11,12 +11,17 @@ namespace Orca.Hosting.Commands;
 /// <summary>The options of a run. They mean the same for the orca command and for a program.</summary>
 internal static class RunOptions
 {
-    public static readonly CommandOption Rate = new("--rate", "n", "Start this many iterations per second in each scenario (open model), such as 50 or 100/min.", (options, text) => options.Load.Rate = text)
+    public static readonly CommandOption Rate =
+        new("--rate", "n",
+            "Start this many iterations per second in each scenario, or in the workload (open model), such as 50 or 3600/h.",
+            (options, text) => options.Load.Rate = text)
     {
         Check = text => ValueText.TryParseRate(text, out var rate, out var fault) && rate is 0 or > PlanLimits.MaxRate ? "isn't a valid rate. Write more than 0, and at most 1,000,000/s." : fault,
     };
 
-    public static readonly CommandOption Users = new("--users", "n", "Run this many virtual users in each scenario (closed model).", (options, text) => options.Load.Users = Read<int>(text))
+    public static readonly CommandOption Users =
+        new("--users", "n", "Run this many virtual users in each scenario, or in the workload (closed model).",
+            (options, text) => options.Load.Users = Read<int>(text))
     {
         Check = Between(1, PlanLimits.MaxUsers, "isn't a number of users. Write 1 to 1,000,000."),
     };
@@ -24,7 +29,7 @@ internal static class RunOptions
     public static readonly CommandOption Iterations = new(
         "--iterations -n",
         "n",
-        "Run exactly this many iterations in each scenario, shared by --users, or at a --rate.",
+        "Run exactly this many iterations in each scenario, or in the workload, shared by --users, or at a --rate.",
         (options, text) => options.Load.Iterations = Read<long>(text))
     {
         Check = text => ValueText.TryParse(text, out long count, out _) && count is >= 1 and <= PlanLimits.MaxIterations
@@ -38,7 +43,8 @@ internal static class RunOptions
         "Run only this scenario, without the thresholds of the others. Can be repeated.",
         (options, text) => options.Load.Scenarios.Add(text));
 
-    public static readonly CommandOption For = new("--for", "time", "How long each scenario runs, such as 30s or 5m.", (options, text) => options.Load.For = Read<TimeSpan>(text))
+    public static readonly CommandOption For = new("--for", "time", "How long each scenario runs, or the workload, such as 30s or 5m.",
+        (options, text) => options.Load.For = Read<TimeSpan>(text))
     {
         Check = text => ValueText.TryParse(text, out TimeSpan time, out var fault) && (time <= TimeSpan.Zero || time > PlanLimits.MaxScenarioDuration) ? "isn't a valid length. Write more than 0, and at most 7 days." : fault,
     };
@@ -145,6 +151,16 @@ internal static class RunOptions
         IsPrivate = true,
     };
 
+    public static readonly CommandOption Prometheus = new(
+        "--prometheus",
+        "url",
+        "The Prometheus server for the plan's target metrics. Set credentials in the environment, such as Orca__Prometheus__Token.",
+        (options, text) => options.Prometheus.Url = text)
+    {
+        Check = PrometheusOptions.CheckUrl,
+        IsPrivate = true,
+    };
+
     public static readonly CommandOption Environment = new(
         "--environment -e",
         "name",
@@ -177,7 +193,8 @@ internal static class RunOptions
     public static readonly CommandOption[] Connection = [Redis, Swarm, Tenant];
     public static readonly CommandOption[] Packages = [Feed, Cache];
     public static readonly CommandOption[] Diagnosis = [Diagnose, CountWork, DiagnoseProcess, DiagnoseRedis, DiagnoseOtlp];
-    public static readonly CommandOption[] Output = [Out, Quiet, Open, Live, Verbose, Json, Elastic, Kibana, Otlp, .. Diagnosis];
+    public static readonly CommandOption[] Output =
+        [Out, Quiet, Open, Live, Verbose, Json, Elastic, Kibana, Otlp, Prometheus, .. Diagnosis];
     public static readonly CommandOption[] All =
         [.. Plan, .. ServiceOptions.All, Once, Drones, .. Connection, Push, NoPush, .. Packages, .. Output];
 

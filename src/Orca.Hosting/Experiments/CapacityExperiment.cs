@@ -7,7 +7,7 @@ using Orca.Results.Text;
 
 namespace Orca.Hosting.Experiments;
 
-/// <summary>Runs the trials that find the highest rate of a scenario. What is null has its default.</summary>
+/// <summary>Runs the trials that find the highest rate of a scenario, or of the workload. What is null has its default.</summary>
 internal sealed record CapacityExperiment(string? Until, string? Scenario, decimal? From, decimal? Max, TimeSpan? Length) : IExperiment
 {
     private const decimal DefaultFrom = 10;
@@ -26,6 +26,21 @@ internal sealed record CapacityExperiment(string? Until, string? Scenario, decim
         }
 
         var trials = new SearchTrials(plan, rules, search);
+        if (rules.CreatePreparation(plan) is { } preparation)
+        {
+            output.WriteLine($"Running '{rules.Scenario.Follows}' once, before the trials");
+            var before = spec with { Plan = preparation, Rows = trials.Rows };
+            var prepared = await run(before, Path.Combine(folder, "before")).ConfigureAwait(false);
+            if (prepared.Report is not { Verdict: Verdict.Passed } passed)
+            {
+                Problem? failure =
+                    prepared.Report is { } failed ? new($"'{rules.Scenario.Follows}' didn't pass. {failed.Sentence}") : null;
+                return failure is null ? output.GiveUp(folder, prepared.ExitCode) : new(prepared.ExitCode, null, [failure]);
+            }
+
+            trials.SkipRowsOf(passed);
+        }
+
         var range = $"from {Show(search.From)} up to {Show(search.Max)}";
         output.WriteLine($"Searching {range} for the highest rate of '{rules.Scenario.Name}' with {Show(rules)}");
         int? stopped = null;

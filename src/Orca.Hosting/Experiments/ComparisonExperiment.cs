@@ -51,7 +51,7 @@ internal sealed record ComparisonExperiment(string Baseline, int Rounds, Toleran
 
         var other = tests?.Retarget(spec, new(Baseline)) ?? spec with { Plan = plan with { Target = new(Baseline) } };
         output.WriteLine(Redaction.HideCredentials($"Comparing {plan.Target} with the baseline {Baseline}"));
-        return RunAsync(plan.Name, plan.Duration, new(new UrlSide(other, run), new UrlSide(spec, run)), output);
+        return RunAsync(plan.Name, plan.ExpectedDuration, new(new UrlSide(other, run), new UrlSide(spec, run)), output);
     }
 
     /// <summary>Runs all rounds. The first run is expected to take some time, and each later one as long as the last.</summary>

@@ -87,6 +87,8 @@ internal sealed class ExperimentLauncher(
             return Reject(unfit);
         }
 
+        var limitsProcess = prepared.Plan.Thresholds.Any(threshold => TargetMetricReader.IsOfProcess(threshold, prepared.Plan));
+        _options.Diagnose |= limitsProcess && !_options.WatchesTarget && !_options.Once;
         prepared = HasHook ? prepared with { Plan = WithoutTimeLimits(prepared.Plan), HasHook = true } : prepared;
         IDiagnostics? counter = null;
         if (HasHook && !(await diagnostics.LoadAsync(_options, whole.Stopping).ConfigureAwait(false)).TryGet(out counter, out problems))

@@ -126,7 +126,8 @@ internal sealed record HistoryChanges(List<HistoryChange> Changes, int Runs, str
 
     public string Sentence => (HasEnoughRuns, Changes.Count) switch
     {
-        (false, _) => $"Too few runs to find a change: {Scope}, and Orca needs {ChangePoints.FewestRuns}.",
+        (false, _) => $"Too few runs to find a change: {Scope}. Orca needs {ChangePoints.FewestRuns} for that, "
+            + $"and {FewestToPass} to pass a check.",
         (_, 0) => $"No lasting change in {Scope}.",
         (_, var count) => $"{Figures.Count(count, "lasting change")} in {Scope}.",
     };

@@ -36,6 +36,8 @@ internal sealed class RunLauncher(
     private const string LocalLocations =
         "This run has no swarm, so the drones of all its locations run on this machine. Add --redis to send the load from there.";
 
+    private const string NoPrometheus = "This run doesn't read the plan's target metrics. Add --prometheus URL to chart them.";
+
     private static readonly TimeSpan DronesTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Starts a run, and returns at once.</summary>
@@ -64,6 +66,7 @@ internal sealed class RunLauncher(
         LoadTestResult? result = null;
         var written = new WrittenFiles();
         FilesSink? files = null;
+        var prometheus = options.Prometheus.IsSet && !settings.Once ? new PrometheusSource(options.Prometheus, clock) : null;
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }
@@ -74,7 +77,7 @@ internal sealed class RunLauncher(
             }
 
             var connector = shared.AcceptsOtherProcesses ? shared : new InMemoryConnector(clock);
-            var leading = CreateOptions(run, settings, connector, diagnosis is null ? sinks : sinks.Append(diagnosis));
+            var leading = CreateOptions(run, settings, connector, sinks.Append(diagnosis).Append(prometheus).OfType<IRunSink>());
             files = leading.Sinks.OfType<FilesSink>().FirstOrDefault();
             PreparedRun? prepared = null;
             LocalRun local = new(tests?.Tests, settings.Isolation, settings.Console, () => prepared is { NeedsProcess: true })
@@ -103,6 +106,9 @@ internal sealed class RunLauncher(
             {
                 Spec = Finish(prepared.Spec, settings, leading.Sinks),
                 LeaderSendsPackages = options.SendPackages && leading.Sender is not null,
+                Warnings = prepared.Plan.TargetMetrics.IsEmpty || prometheus is not null || settings.Once
+                    ? prepared.Warnings
+                    : [.. prepared.Warnings, NoPrometheus],
             };
             if (connector != shared && !prepared.Plan.Locations.IsEmpty)
             {
@@ -133,6 +139,7 @@ internal sealed class RunLauncher(
             await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             KeepFiles(written, result, run, settings);
             await ((diagnosis as IAsyncDisposable)?.DisposeAsync() ?? default).ConfigureAwait(false);
+            await (prometheus?.DisposeAsync() ?? default).ConfigureAwait(false);
         }
     });
 
@@ -193,8 +200,10 @@ internal sealed class RunLauncher(
     }
 
     private static Problem? Refuse(RunPlan plan, RunSettings settings) =>
-        settings.Host.Allowed.Refuse(plan)
-            ?? (settings.Once ? null : CountLimits.Check(plan, settings.Host.CountWork, settings.Watch.HasHook));
+        settings.Host.Allowed.Refuse(plan) ?? (settings.Once ? null : CheckThresholds(plan, settings.Host, settings.Watch.HasHook));
+
+    private static Problem? CheckThresholds(RunPlan plan, OrcaOptions host, bool hasHook) =>
+        CountLimits.Check(plan, host.CountWork, hasHook) ?? TargetMetricReader.Check(plan, host.WatchesTarget, host.Prometheus.IsSet);
 
     private static RunSpec Finish(RunSpec spec, RunSettings settings, IEnumerable<IRunSink> sinks)
     {
@@ -209,13 +218,12 @@ internal sealed class RunLauncher(
     }
 
     // Fixed iterations end the run as soon as they have finished. There is time to debug them.
-    private static RunPlan TakeOnce(RunPlan plan) => plan with
+    private static RunPlan TakeOnce(RunPlan plan) => ScenarioOrder.WithOneIterationEach(plan) with
     {
         Thresholds = [],
         ThresholdsBeforeOnce = plan.Thresholds,
         Locations = [.. plan.Locations.Take(1).Select(location => location with { Share = 1 })],
         WarmUp = TimeSpan.Zero,
-        Scenarios = [.. plan.Scenarios.Select(scenario => scenario with { Load = [new IterationsStage(1, 1, TimeSpan.FromHours(1))], StartAfter = TimeSpan.Zero })],
     };
 
     private async Task<LoadTestResult> LeadAsync(OrcaRun run, LeaderOptions options, PreparedRun? prepared)

@@ -8,7 +8,7 @@ internal static class LiveHead
     public static IEnumerable<LiveLine> Lines(LiveView view, int width)
     {
         var plan = view.Started.Plan;
-        var whole = plan.Duration;
+        var whole = view.Length;
         var at = view.Elapsed < TimeSpan.Zero ? TimeSpan.Zero : view.Elapsed > whole ? whole : view.Elapsed;
         var (phase, style) = view.Elapsed < TimeSpan.Zero ? ("starting", LiveStyles.Faint)
             : view.Draining ? ("draining", LiveStyles.Doubtful)
@@ -37,10 +37,10 @@ internal static class LiveHead
     {
         var plan = view.Started.Plan;
         var elapsed = Figures.Clock(TimeSpan.FromSeconds(Math.Floor(at.TotalSeconds)));
-        var rest = TimeSpan.FromSeconds(Math.Ceiling((plan.Duration - at).TotalSeconds));
+        var rest = TimeSpan.FromSeconds(Math.Ceiling((view.Length - at).TotalSeconds));
         var (gone, left) = plan.Iterations is { } count
             ? (elapsed, Figures.Count(Math.Max(0, count - view.Finished), "iteration"))
-            : ($"{elapsed} of {Figures.Clock(plan.Duration)}", Figures.Clock(rest));
+            : ($"{elapsed} of {Figures.Clock(view.Length)}", Figures.Clock(rest));
         var time = view.Elapsed < TimeSpan.Zero ? $"in {Figures.Clock(TimeSpan.FromSeconds(Math.Ceiling(-view.Elapsed.TotalSeconds)))}"
             : view.Draining && !plan.Queues.IsEmpty ? "waiting for messages"
             : view.Draining ? "running iterations end"

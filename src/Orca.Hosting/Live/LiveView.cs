@@ -11,6 +11,9 @@ internal sealed record LiveView
     /// <summary>The time since the common start; negative before it.</summary>
     public TimeSpan Elapsed { get; init; }
 
+    /// <summary>The expected length of the load. It changes when a follower starts.</summary>
+    public TimeSpan Length => Last?.Detail?.ExpectedEnd ?? Started.Plan.ExpectedDuration;
+
     /// <summary>Whether the last stage is over, or the run was asked to stop.</summary>
     public bool Draining { get; init; }
 

@@ -21,6 +21,11 @@ public sealed partial class LoadTest
     /// <param name="processes">The same as for <see cref="Diagnose"/>.</param>
     public LoadTest CountWork(params string[] processes) => Watch(processes, options => options.CountWork = true);
 
+    /// <summary>Charts a metric of the target from Prometheus, also for thresholds such as <c>target.queue.max &lt; 9</c>.</summary>
+    /// <param name="name">The metric's name.</param>
+    /// <param name="query">A PromQL query. <c>--prometheus</c> or <c>Orca:Prometheus:Url</c> names the server.</param>
+    public LoadTest TargetMetric(string name, string query) => Plan(plan => plan.TargetMetric(name, query));
+
     private LoadTest Watch(string[] processes, Action<OrcaOptions> ask)
     {
         ArgumentNullException.ThrowIfNull(processes);

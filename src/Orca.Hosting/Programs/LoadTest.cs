@@ -138,7 +138,7 @@ public sealed partial class LoadTest
 
     /// <summary>Adds a scenario. Its users repeat one iteration.</summary>
     /// <param name="name">The scenario's name.</param>
-    /// <param name="load">Its load: one stage, or several in brackets.</param>
+    /// <param name="load">Its load: one stage, several in brackets, or a weight.</param>
     /// <param name="run">One iteration.</param>
     [OverloadResolutionPriority(1)]
     public LoadTest Scenario(string name, Stages load, Func<VirtualUser, CancellationToken, ValueTask> run) =>
@@ -155,7 +155,7 @@ public sealed partial class LoadTest
     /// <summary>Adds a scenario whose users each keep a state, such as a connection. It is disposed with the user.</summary>
     /// <typeparam name="TState">What a user keeps between iterations. Each iteration gets a copy of a tuple, so use a class for values that change.</typeparam>
     /// <param name="name">The scenario's name.</param>
-    /// <param name="load">Its load: one stage, or several in brackets.</param>
+    /// <param name="load">Its load: one stage, several in brackets, or a weight.</param>
     /// <param name="start">Creates a user's state, before its first iteration.</param>
     /// <param name="run">One iteration.</param>
     [OverloadResolutionPriority(1)]
@@ -169,7 +169,7 @@ public sealed partial class LoadTest
     /// <summary>Adds a scenario that runs a test class.</summary>
     /// <typeparam name="TTest">The test. Its constructor can take the same services as in a package.</typeparam>
     /// <param name="name">The scenario's name.</param>
-    /// <param name="load">Its load: one stage, or several in brackets.</param>
+    /// <param name="load">Its load: one stage, several in brackets, or a weight.</param>
     public LoadTest Scenario<TTest>(string name, Stages load)
         where TTest : class, ILoadTest
     {
@@ -302,7 +302,10 @@ public sealed partial class LoadTest
         return this;
     }
 
-    /// <summary>Makes <see cref="RunAsync"/> search for the highest rate that the target takes, in place of the scenario's load. See <see cref="LoadTestResult.Capacity"/>.</summary>
+    /// <summary>
+    /// Makes <see cref="RunAsync"/> search for the highest rate that the target takes, in place of the load of the scenario or the
+    /// workload. See <see cref="LoadTestResult.Capacity"/>.
+    /// </summary>
     /// <param name="until">What must hold, such as <c>p99 &lt; 200ms, errors &lt; 0.1%</c>. Default: the thresholds, and <c>p99 &lt; 1s</c> if none is about time.</param>
     /// <param name="scenario">The scenario to run, if there are several.</param>
     /// <param name="from">The first rate, in iterations per second. Default: 10.</param>
@@ -484,7 +487,7 @@ public sealed partial class LoadTest
             Services = [.. test.Services, ServiceDescriptor.Singleton(_http)],
             Register = all => _register?.Invoke(all),
         };
-        _plan.Scenario(name, [.. load]);
+        _ = load.Weight is { } weight ? _plan.Scenario(name, weight) : _plan.Scenario(name, [.. load]);
         return this;
     }
 }

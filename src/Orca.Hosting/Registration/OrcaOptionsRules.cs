@@ -34,7 +34,10 @@ internal sealed class OrcaOptionsRules(IEnumerable<ISwarmConnector> connectors, 
         checks.Require(
             string.IsNullOrWhiteSpace(options.NuGetConfigRoot) || Directory.Exists(options.NuGetConfigRoot),
             $"Orca:NuGetConfigRoot is '{options.NuGetConfigRoot}', but that folder doesn't exist: set it to the folder in which the search for nuget.config files starts.");
-        foreach (var unknown in OptionsCheck.FindUnknownKeys<OrcaOptions>(configuration, OrcaOptions.Section, Subsections))
+        var fault = options.Prometheus.IsSet ? PrometheusOptions.CheckUrl(options.Prometheus.Url!) : null;
+        checks.Require(fault is null, $"Orca:Prometheus:Url {fault}");
+        foreach (var unknown in OptionsCheck.FindUnknownKeys<OrcaOptions>(configuration, OrcaOptions.Section, Subsections)
+            .Concat(OptionsCheck.FindUnknownKeys<PrometheusOptions>(configuration, PrometheusOptions.Section)))
         {
             checks.Require(false, $"{unknown}");
         }

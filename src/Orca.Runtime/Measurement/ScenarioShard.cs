@@ -49,7 +49,7 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
     private HttpShard?[] _endpoints = [];
     private StreamShard?[] _streams = [];
     private DeliveryMeasurement?[] _deliveries = [];
-    private StageMeasurement?[] _stages = [];
+    private StageShard?[] _stages = [];
     private long[] _passed = [];
     private long[] _failed = [];
 
@@ -65,7 +65,7 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
 
     public ReadOnlySpan<DeliveryMeasurement?> DeliveryShards => Volatile.Read(ref _deliveries);
 
-    public ReadOnlySpan<StageMeasurement?> StageShards => Volatile.Read(ref _stages);
+    public ReadOnlySpan<StageShard?> StageShards => Volatile.Read(ref _stages);
 
     public ReadOnlySpan<long> ChecksPassed => Volatile.Read(ref _passed);
 
@@ -86,7 +86,7 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
     public DeliveryMeasurement Delivery(int number) =>
         ((uint)number < (uint)_deliveries.Length ? _deliveries[number] : null) ?? Put(ref _deliveries, number, new(Precision));
 
-    public StageMeasurement Stage(int number) =>
+    public StageShard Stage(int number) =>
         ((uint)number < (uint)_stages.Length ? _stages[number] : null) ?? Put(ref _stages, number, new(Precision));
 
     public void Check(int number, bool passed)
@@ -109,7 +109,7 @@ internal sealed class PartShard(int precision) : ScenarioMeasurement(precision)
         Each(MetricShards, (metric, number) => metric.Distribution?.MoveTo(to.Metric(number).DistributionOrNew()));
         Each(StreamShards, (stream, number) => StreamMeasurement.Figures.MoveValues(stream, to.Stream(number, stream.Level), Precision));
         Each(DeliveryShards, (channel, number) => DeliveryMeasurement.Figures.MoveValues(channel, to.Delivery(number), Precision));
-        Each(StageShards, (stage, number) => StageMeasurement.Figures.MoveValues(stage, to.Stage(number), Precision));
+        Each(StageShards, (stage, number) => stage.MoveValuesTo(to.Stage(number)));
     }
 
     public static void Each<T>(ReadOnlySpan<T?> shards, Action<T, int> visit)

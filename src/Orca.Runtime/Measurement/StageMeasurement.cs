@@ -5,7 +5,7 @@ using Orca.Measurement.Wire;
 namespace Orca.Measurement;
 
 /// <summary>The iterations that were due in one stage of a load, and the requests that began in it.</summary>
-internal sealed class StageMeasurement(int precision) : IMeasured<StageMeasurement>
+internal class StageMeasurement(int precision) : IMeasured<StageMeasurement>
 {
     public Histogram Response = new(precision);
 
@@ -49,11 +49,78 @@ internal sealed class StageMeasurement(int precision) : IMeasured<StageMeasureme
         .Count(10, static stage => ref stage.Done, long.MaxValue)
         .Count(11, static stage => ref stage.Overdue)
         .Highest(12, static stage => ref stage.LastEnd, SnapshotReader.MostTicks)
-        .Part(20, static stage => ref stage.RequestTimes);
+        .Part(20, static stage => ref stage.RequestTimes)
+        .Parts(21, static stage => stage.Steps, inSeries: false)
+        .Parts(22, static stage => stage.Endpoints, inSeries: false);
+
+    /// <summary>The steps that began in the stage, as far as a threshold on it needs them.</summary>
+    public Dictionary<string, StagePart> Steps { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The same for endpoints.</summary>
+    public Dictionary<string, StagePart> Endpoints { get; } = new(StringComparer.Ordinal);
 
     public Histogram Active() => Response.Since(WithThinking).Plus(WithoutThinking);
 
     public static StageMeasurement Create(int precision) => new(precision);
 
     public static string KeyOf(int period) => period.ToString(CultureInfo.InvariantCulture);
+}
+
+/// <summary>One step or endpoint in one stage.</summary>
+internal sealed class StagePart(int precision) : IMeasured<StagePart>
+{
+    public Histogram Times = new(precision);
+
+    public long Failed;
+
+    public long Interrupted;
+
+    /// <summary>The requests. Like the next two figures, it is only measured for a threshold such as <c>http.p95</c>.</summary>
+    public long Requests;
+
+    public long FailedRequests;
+
+    public RequestTimes? RequestTimes;
+
+    public static FigureList<StagePart> Figures { get; } = new FigureList<StagePart>()
+        .Histogram(2, static part => ref part.Times)
+        .Count(3, static part => ref part.Failed)
+        .Count(4, static part => ref part.Interrupted)
+        .Count(5, static part => ref part.Requests)
+        .Count(6, static part => ref part.FailedRequests)
+        .Part(7, static part => ref part.RequestTimes);
+
+    public static StagePart Create(int precision) => new(precision);
+
+    public void AddRequest(in RequestMeasurement request, bool hasFailed)
+    {
+        Requests++;
+        FailedRequests += hasFailed ? 1 : 0;
+        (RequestTimes ??= new(Times.Precision)).Record(request);
+    }
+}
+
+/// <summary>What one thread has recorded for one stage. Steps and endpoints are kept by number.</summary>
+internal sealed class StageShard(int precision) : StageMeasurement(precision)
+{
+    private StagePart?[] _steps = [];
+    private StagePart?[] _endpoints = [];
+
+    public ReadOnlySpan<StagePart?> StepShards => Volatile.Read(ref _steps);
+
+    public ReadOnlySpan<StagePart?> EndpointShards => Volatile.Read(ref _endpoints);
+
+    public StagePart Step(int number) => GetOrAdd(ref _steps, number);
+
+    public StagePart Endpoint(int number) => GetOrAdd(ref _endpoints, number);
+
+    public void MoveValuesTo(StageShard to)
+    {
+        Figures.MoveValues(this, to, Response.Precision);
+        PartShard.Each(StepShards, (step, number) => StagePart.Figures.MoveValues(step, to.Step(number), Response.Precision));
+        PartShard.Each(EndpointShards, (one, number) => StagePart.Figures.MoveValues(one, to.Endpoint(number), Response.Precision));
+    }
+
+    private StagePart GetOrAdd(ref StagePart?[] parts, int number) =>
+        ((uint)number < (uint)parts.Length ? parts[number] : null) ?? PartShard.Put(ref parts, number, new(Response.Precision));
 }

@@ -71,8 +71,8 @@ internal sealed class LoadOverride
 
     private static bool IsWholeLoad(string path, string value) => PlanPath.Split(path) switch
     {
-        ["scenarios", _, "load"] => true,
-        ["scenarios"] or ["scenarios", _] => value.Contains("\"load\"", StringComparison.Ordinal),
+        ["scenarios", _, "load"] or [Scenario.WorkloadName, "load"] => true,
+        ["scenarios"] or ["scenarios", _] or [Scenario.WorkloadName] => value.Contains("\"load\"", StringComparison.Ordinal),
         _ => false,
     };
 
@@ -80,7 +80,7 @@ internal sealed class LoadOverride
     private Outcome<PlanLayer> Finish(RunPlan plan)
     {
         // With --users or --iterations, the new plan no longer shows which scenarios are the consumers.
-        var chosen = Chosen(plan).ToList();
+        var chosen = Chosen(plan);
         var mayHaveConsumers = !plan.Queues.IsEmpty && chosen.Exists(scenario => FindUndone(scenario) is null);
         foreach (var scenario in chosen.Where(scenario => !mayHaveConsumers || scenario.Load.Any(stage => stage is RateStage)))
         {
@@ -91,15 +91,39 @@ internal sealed class LoadOverride
         }
 
         var missing = Thresholds.Where(text => !IsApplied || !plan.Thresholds.Any(threshold => threshold.Text.Trim() == text.Trim()))
-            .Where(text => !IsApplied || !IsLeftOut(text));
+            .Where(text => !IsApplied || !IsLeftOut(text, plan));
         return AddThresholds(LayerName, plan, missing);
     }
 
-    private IEnumerable<Scenario> Chosen(RunPlan plan) =>
-        plan.Scenarios.Where(scenario => Scenarios is [] || Scenarios.Contains(scenario.Name));
+    private static string PathOf(Scenario scenario, RunPlan plan) =>
+        ReferenceEquals(scenario, plan.Workload) ? Scenario.WorkloadName : $"scenarios['{scenario.Name}']";
 
-    private bool IsLeftOut(string threshold) =>
-        Scenarios.Count > 0 && ThresholdText.Parse(threshold).TryGet(out var read, out _) && !Scenarios.Exists(read.IsAbout);
+    // A packed plan has the default for its former load written out, except in a workload.
+    private static void SetLoad(Scenario scenario, RunPlan plan, ImmutableArray<LoadStage> load, Dictionary<string, string> settings)
+    {
+        settings[$"{PathOf(scenario, plan)}.load"] = PlanWriter.Load(load).ToJsonString();
+        if (!ReferenceEquals(scenario, plan.Workload))
+        {
+            settings[$"{PathOf(scenario, plan)}.maxUsers"] = $"{ScenarioReader.MaxUsersUnder(scenario, load)}";
+        }
+    }
+
+    /// <summary>Returns what the options set the load of: only the workload's total, if the run has a part of it.</summary>
+    private List<Scenario> Chosen(RunPlan plan)
+    {
+        var running = plan.Scenarios.Where(scenario => Runs(scenario, plan)).ToList();
+        if (running.Exists(scenario => scenario.Share is not null))
+        {
+            return [plan.Workload!];
+        }
+
+        return running.FindAll(scenario => !scenario.IsChore) is [_, ..] loads ? loads : running;
+    }
+
+    private bool Runs(Scenario scenario, RunPlan plan) => Scenarios is [] || Scenarios.SelectMany(plan.FindAll).Contains(scenario);
+
+    private bool IsLeftOut(string threshold, RunPlan plan) =>
+        Scenarios.Count > 0 && ThresholdText.Parse(threshold).TryGet(out var read, out _) && !read.FindScenarios(plan).Any();
 
     // Without --users, a scenario keeps the most users that its own load has.
     private long CountUsers(Scenario scenario, long iterations) =>
@@ -154,15 +178,10 @@ internal sealed class LoadOverride
 
         foreach (var scenario in Chosen(plan).Except(FindConsumers(plan)))
         {
-            var (path, time) = ($"scenarios['{scenario.Name}']", DurationText.Format(For ?? scenario.End - scenario.StartAfter));
-            if (ValueText.TryParseRate(Rate ?? "", out var rate, out _))
+            var (path, time) = (PathOf(scenario, plan), DurationText.Format(For ?? scenario.End - scenario.StartAfter));
+            if (Rate is not null && Load.Rate(Rate).For(For ?? scenario.End - scenario.StartAfter) is { Unreadable: null } rate)
             {
-                var iterations = CountArrivals(scenario);
-                var length = iterations is null ? $"\"for\": \"{time}\"" : $"\"iterations\": {iterations}";
-                settings[$"{path}.load"] = $$"""[{ "rate": {{ValueText.Format(rate)}}, {{length}} }]""";
-
-                // A packed plan has the default for its former load written out.
-                settings[$"{path}.maxUsers"] = $"{ScenarioReader.MaxUsersUnder(scenario, [new RateStage(rate, rate, default)])}";
+                SetLoad(scenario, plan, [rate with { Iterations = CountArrivals(scenario) }], settings);
             }
             else if (Iterations is { } count)
             {
@@ -175,9 +194,10 @@ internal sealed class LoadOverride
             }
             else if (For is not null && scenario.Load.Length > 1)
             {
+                var owner = path == Scenario.WorkloadName ? path : $"scenarios.{scenario.Name}";
                 return new Problem($"'--for' sets the length of one stage, but '{scenario.Name}' has {scenario.Load.Length}.")
                 {
-                    Advice = $"Add --rate or --users, or use --set scenarios.{scenario.Name}.load[0].for={time}.",
+                    Advice = $"Add --rate or --users, or use --set {owner}.load[0].for={time}.",
                     Code = ProblemCode.SeveralStages,
                 };
             }
@@ -196,9 +216,7 @@ internal sealed class LoadOverride
         Dictionary<string, string> settings = Stages.All(stage => stage is IterationsStage) ? new() { ["warmUp"] = "0s" } : [];
         foreach (var scenario in Chosen(plan).Except(FindConsumers(plan)))
         {
-            var path = $"scenarios['{scenario.Name}']";
-            settings[$"{path}.load"] = PlanWriter.Load(Stages).ToJsonString();
-            settings[$"{path}.maxUsers"] = $"{ScenarioReader.MaxUsersUnder(scenario, Stages)}";
+            SetLoad(scenario, plan, Stages, settings);
         }
 
         KeepConsumers(plan, settings);
@@ -216,7 +234,7 @@ internal sealed class LoadOverride
     };
 
     private bool EndsInWarmUp(Scenario scenario, RunPlan plan) =>
-        CountArrivals(scenario) is not null && scenario.StartAfter + GetNewLength(scenario) <= plan.WarmUp;
+        CountArrivals(scenario) is not null && scenario.StartAfter + GetNewLength(scenario) <= scenario.WarmUpEnd(plan.WarmUp);
 
     private List<Scenario> FindConsumers(RunPlan plan) => ReplacesLoad ? ConsumerScenarios.Find(plan, [.. Chosen(plan)]) : [];
 
@@ -269,8 +287,16 @@ internal sealed class LoadOverride
     // A new load has other stages. The run names the thresholds that it leaves out.
     private Outcome<PlanLayer> WithoutStageThresholds(RunPlan plan, Dictionary<string, string> settings)
     {
-        var replaced = plan.Scenarios.Select(one => one.Name).Where(name => settings.ContainsKey($"scenarios['{name}'].load"));
-        var kept = plan.Thresholds.RemoveAll(threshold => threshold.Stage is not null && replaced.Any(threshold.IsAbout));
+        var replaced = plan.Loads.Where(one => settings.ContainsKey($"{PathOf(one, plan)}.load")).SelectMany(one => plan.FindAll(one.Name))
+            .ToList();
+
+        // With stages of their own, those that don't run leave the whole new total to the others.
+        foreach (var other in replaced.Where(scenario => scenario.Share is not null && !Runs(scenario, plan)))
+        {
+            SetLoad(other, plan, other.Load, settings);
+        }
+
+        var kept = plan.Thresholds.RemoveAll(threshold => threshold.IsOfStage && threshold.FindScenarios(plan).Intersect(replaced).Any());
         if (kept.Length < plan.Thresholds.Length)
         {
             JsonArray written = [.. kept.Select(threshold => PlanWriter.Threshold(threshold.Text, threshold.After, threshold.Abort))];

@@ -10,6 +10,9 @@ namespace Orca.Plans;
 [JsonDerivedType(typeof(PauseStage), "pause")]
 public abstract record LoadStage(TimeSpan Duration)
 {
+    /// <summary>Gets the name for reports and thresholds, as in <c>p95 &lt; 1s during steady</c>. Default: none.</summary>
+    public string? Name { get; init; }
+
     internal bool HasLoad => this is not (PauseStage or UsersStage { From: 0, To: 0 } or RateStage { From: 0, To: 0 });
 }
 
@@ -57,6 +60,12 @@ public sealed record RateStage(decimal From, decimal To, TimeSpan Duration) : Lo
     /// <summary>Gets the number of arrivals from which the duration follows, or null.</summary>
     internal long? Iterations { get; init; }
 
+    /// <summary>Gets the <see cref="RateUnit"/> in which the user wrote the rate.</summary>
+    internal string? Unit { get; init; }
+
+    /// <summary>Gets the text that a program gave instead of a rate, for the plan's reader to reject; or null.</summary>
+    internal string? Unreadable { get; init; }
+
     internal int UsersAtStart => Users ?? Math.Max(10, (int)decimal.Ceiling(Math.Max(From, To) / 5));
 
     /// <summary>Makes the arrivals random, as a Poisson process with the same rate.</summary>
@@ -65,6 +74,13 @@ public sealed record RateStage(decimal From, decimal To, TimeSpan Duration) : Lo
     /// <summary>Sets the number of users to start before the run.</summary>
     /// <param name="users">The number of users in the swarm.</param>
     public RateStage Starting(int users) => this with { Users = users };
+
+    internal static RateStage Parse(string from, string to)
+    {
+        var (isFrom, isTo) = (ValueText.TryParseRate(from, out var first, out _), ValueText.TryParseRate(to, out var last, out _));
+        var unreadable = isFrom ? to : from;
+        return new(first, last, default) { Unit = RateUnit.Of(to) ?? RateUnit.Of(from), Unreadable = isFrom && isTo ? null : unreadable };
+    }
 
     /// <summary>Lets the stage last for a number of even arrivals. Rounding up could begin one more.</summary>
     internal RateStage Lasting(long iterations)
@@ -75,6 +91,10 @@ public sealed record RateStage(decimal From, decimal To, TimeSpan Duration) : Lo
         return this with { Iterations = iterations, Duration = duration };
     }
 }
+
+/// <summary>The weight of a scenario, which takes its share of the workload instead of having stages.</summary>
+/// <param name="Value">The weight, relative to those of the other scenarios.</param>
+public sealed record ScenarioWeight(decimal Value);
 
 /// <summary>The spacing of the arrivals in a rate stage.</summary>
 public enum ArrivalPattern

@@ -38,6 +38,13 @@ internal static class PlanLimits
 
     public const int MaxScenarios = 100;
 
+    public const decimal MinWeight = 0.001m, MaxWeight = 1_000_000m;
+
+    public const int MaxTargetMetrics = 20;
+
+    /// <summary>The most series that the query of one target metric can give.</summary>
+    public const int MaxTargetSeries = 50;
+
     public const int MaxThresholds = 1_000;
 
     public const int MaxParameters = 1_000;

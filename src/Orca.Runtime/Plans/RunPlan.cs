@@ -29,6 +29,9 @@ public sealed record RunPlan
     /// <summary>Gets the thresholds that decide whether the run passes. Default: none.</summary>
     public ImmutableArray<Threshold> Thresholds { get; init; } = [];
 
+    /// <summary>Gets the PromQL queries for the target's metrics, by name. Default: none.</summary>
+    public ImmutableSortedDictionary<string, string> TargetMetrics { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
     /// <summary>Gets the parameters of all scenarios, by configuration key (<c>login:user</c>).</summary>
     public ImmutableSortedDictionary<string, ParameterValue> Parameters { get; init; } = ParameterValue.None;
 
@@ -71,8 +74,22 @@ public sealed record RunPlan
     /// <summary>Gets the channels in which each message must reach one receiver. Default: none.</summary>
     public ImmutableArray<QueueSettings> Queues { get; init; } = [];
 
-    /// <summary>Gets the run time at which the last scenario's last stage ends.</summary>
+    /// <summary>Gets the run time at which the last scenario's last stage ends, at the latest.</summary>
     public TimeSpan Duration => Scenarios.Max(scenario => scenario.End);
+
+    /// <summary>Gets the total load of the scenarios with a weight, as a scenario without a test; or null.</summary>
+    internal Scenario? Workload { get; init; }
+
+    /// <summary>Gets what has stages of its own: the workload, and the scenarios without a weight.</summary>
+    internal IEnumerable<Scenario> Loads => Scenarios.Where(scenario => scenario.Share is null).Prepend(Workload).OfType<Scenario>();
+
+    internal bool HasFollowers => Scenarios.Any(scenario => scenario.Follows is not null);
+
+    /// <summary>Gets the length to show to people: <see cref="Duration"/> without the longest waits of followers.</summary>
+    internal TimeSpan ExpectedDuration => ScenarioOrder.Expect(this, []).Duration;
+
+    /// <summary>Gets the <see cref="Plans.RateUnit"/> of the longest rate stage.</summary>
+    internal string? RateUnit => Loads.SelectMany(one => one.Load).OfType<RateStage>().MaxBy(stage => stage.Duration)?.Unit;
 
     /// <summary>Gets the total if all load is a number of iterations, so that <see cref="Duration"/> is only a limit.</summary>
     internal long? Iterations => Scenarios.All(scenario => scenario.Load.All(stage => stage is IterationsStage || !stage.HasLoad))
@@ -125,9 +142,14 @@ public sealed record RunPlan
     /// <summary>Names a setting of a time in advice: as a key of the plan or, without code, with its option.</summary>
     internal string NameSetting(string key) => Kind == TestKind.Code ? $"the plan's {key}" : $"{key} with --set {key}=TIME";
 
-    /// <summary>Returns the plan with the times that its iterations stages took.</summary>
-    internal RunPlan After(ImmutableArray<LoadChange> changes) =>
-        changes.IsEmpty ? this : this with { Scenarios = [.. Scenarios.Select(scenario => scenario.After(changes))] };
+    /// <summary>Returns the plan with the real starts of its followers, and the times that its iterations stages took.</summary>
+    internal RunPlan After(IReadOnlyList<LoadChange> changes) => changes.Count == 0
+        ? this
+        : this with { Scenarios = [.. Scenarios.Select(scenario => scenario.After(changes))], Workload = Workload?.After(changes) };
+
+    /// <summary>Returns the scenario with a name or, for <c>workload</c>, all that have a weight.</summary>
+    internal IEnumerable<Scenario> FindAll(string name) =>
+        Scenarios.Where(scenario => scenario.Name == name || (scenario.Share is not null && name == Scenario.WorkloadName));
 
     /// <summary>Returns the plan with a time in place of each rate stage's iterations. Reports have that form.</summary>
     internal RunPlan WithTimedRates() => this with
@@ -143,11 +165,12 @@ public sealed record RunPlan
 
     internal bool AcceptsDroneIn(string? location) => Locations.IsEmpty || Locations.Any(one => one.Name == location);
 
-    /// <summary>Keeps the thresholds from which a drone learns which of its failures are counted, and which requests to time.</summary>
+    /// <summary>Keeps the thresholds from which a drone learns which of its failures are counted, and what to time.</summary>
     internal RunPlan ForDroneIn(string? location) => this with
     {
         Thresholds = Thresholds.RemoveAll(
-            one => one.Statistic.OfRequests is null && (one.Stage is not null || (one.Location ?? location) != location)),
+            one => one.Statistic.OfRequests is null
+                && (one is { IsOfStage: true, Step: null } || (one.Location ?? location) != location)),
     };
 }
 

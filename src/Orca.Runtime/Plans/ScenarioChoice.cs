@@ -11,7 +11,7 @@ internal static class ScenarioChoice
     public static Outcome<RunPlan> Keep(RunPlan plan, string[] names)
     {
         string[] known = [.. plan.Scenarios.Select(scenario => scenario.Name)];
-        if (names.Except(known).FirstOrDefault() is { } unknown)
+        if (Array.Find(names, name => !plan.FindAll(name).Any()) is { } unknown)
         {
             var advice = NearestName.Advice(unknown, known);
             return new Problem($"The plan has no scenario '{Redaction.ForDisplay(unknown)}'.") { Advice = advice };
@@ -22,22 +22,44 @@ internal static class ScenarioChoice
             return plan;
         }
 
-        var kept = plan.Scenarios.RemoveAll(scenario => !names.Contains(scenario.Name));
-        var wait = kept.Min(scenario => scenario.StartAfter) - plan.Scenarios.Min(scenario => scenario.StartAfter);
-        var thresholds = plan.Thresholds.Where(threshold => names.Any(threshold.IsAbout));
+        var kept = WithOnly(plan, [.. plan.Scenarios.Intersect(names.SelectMany(plan.FindAll))]);
+        var wait = kept.Scenarios.Min(scenario => scenario.StartAfter) - plan.Scenarios.Min(scenario => scenario.StartAfter);
+        var thresholds = plan.Thresholds.Where(threshold => threshold.FindScenarios(kept).Any());
         var others = string.Join(", ", plan.Thresholds.Except(thresholds).Select(other => $"'{PlainText.OneLine(other.Text)}'"));
-        plan = plan with
+        plan = ScenarioOrder.Arrange(kept with
         {
             Warnings = others.Length == 0 ? plan.Warnings : plan.Warnings.Add($"With --scenario, this run doesn't check {others}."),
-            Scenarios = [.. kept.Select(scenario => scenario with { StartAfter = Advance(scenario.StartAfter) })],
+            Scenarios = [.. kept.Scenarios.Select(scenario => scenario with { StartAfter = Advance(scenario.StartAfter) })],
+            Workload = kept.Workload is { } total ? total with { StartAfter = Advance(total.StartAfter) } : null,
             Thresholds = [.. thresholds.Select(threshold => threshold with { After = Advance(threshold.After) })],
-            LeavesOutScenarios = kept.Length < known.Length,
+            LeavesOutScenarios = kept.Scenarios.Length < known.Length,
             WarmUp = Advance(plan.WarmUp),
-        };
-        return plan.WarmUp < plan.Duration
+        });
+        return plan.Scenarios.Any(scenario => scenario.WarmUpEnd(plan.WarmUp) < scenario.End)
             ? plan
             : new Problem($"'{names[0]}' ends within the warm-up, so nothing would be measured.") { Advice = "Add --set warmUp=0s." };
 
         TimeSpan Advance(TimeSpan time) => time > wait ? time - wait : TimeSpan.Zero;
+    }
+
+    /// <summary>
+    /// Returns a plan with some of its scenarios. A part of the workload keeps its share, and nobody waits for the rest.
+    /// </summary>
+    public static RunPlan WithOnly(RunPlan plan, List<Scenario> kept)
+    {
+        var isWhole = plan.Workload is not null && plan.FindAll(Scenario.WorkloadName).All(kept.Contains);
+        return plan with
+        {
+            Scenarios = [.. kept.Select(scenario => Detach(isWhole ? scenario : scenario with { Share = null }))],
+            Workload = isWhole ? Detach(plan.Workload!) : null,
+        };
+
+        Scenario Detach(Scenario scenario) => scenario.Follows switch
+        {
+            null => scenario,
+            Scenario.WorkloadName when isWhole => scenario,
+            var name when plan.FindAll(name).FirstOrDefault(kept.Contains) is { } left => scenario with { Follows = left.Name },
+            _ => scenario with { Follows = null, StartAfter = TimeSpan.Zero },
+        };
     }
 }

@@ -11,11 +11,14 @@ public sealed record Threshold
     /// <summary>Gets the name of the scenario. <c>swarm</c> stands for all scenarios.</summary>
     public required string Scenario { get; init; }
 
-    /// <summary>Gets the name of the step or endpoint, or <see langword="null"/> for whole iterations.</summary>
+    /// <summary>Gets the name of the step or endpoint, <c>*</c> for each one, or <see langword="null"/> for whole iterations.</summary>
     public string? Step { get; init; }
 
-    /// <summary>Gets the number of the one stage that it is about, from 1, or <see langword="null"/> for the whole load.</summary>
+    /// <summary>Gets the number of the one stage that it is about, from 1, or <see langword="null"/>.</summary>
     public int? Stage { get; init; }
+
+    /// <summary>Gets the name of the one stage that it is about, or <see langword="null"/>.</summary>
+    public string? StageName { get; init; }
 
     /// <summary>Gets the one location whose drones it is about, or <see langword="null"/> for all drones.</summary>
     public string? Location { get; init; }
@@ -41,6 +44,25 @@ public sealed record Threshold
     /// <summary>Gets whether the plan compares a custom metric with a time, such as <c>500ms</c>.</summary>
     internal bool IsMetricTime { get; init; }
 
+    /// <summary>Gets whether the plan compares a metric of the target with a size, such as <c>500MB</c>.</summary>
+    internal bool IsSize { get; init; }
+
+    /// <summary>Gets the <see cref="Plans.RateUnit"/> of a limit such as <c>3600/h</c>.</summary>
+    internal string? RateUnit { get; init; }
+
+    /// <summary>Gets whether <c>*</c> stands for the scenario, so that it holds for each one and not for their sum.</summary>
+    internal bool IsOfEachScenario { get; init; }
+
+    /// <summary>Gets whether <c>*</c> stands for the step, so that it holds for each step and each endpoint.</summary>
+    internal bool IsOfEachStep { get; init; }
+
+    /// <summary>Gets the text after a wildcard, which its matches share; or null if it neither has nor matches one.</summary>
+    internal string? Condition { get; init; }
+
+    internal bool IsWildcard => IsOfEachScenario || IsOfEachStep;
+
+    internal bool IsOfStage => Stage is not null || StageName is not null;
+
     /// <summary>Gets whether <see cref="Step"/> means the endpoint, although a step has the same name.</summary>
     internal bool IsOfEndpoint { get; init; }
 
@@ -49,6 +71,28 @@ public sealed record Threshold
         Statistic is { Kind: StatisticKind.Errors } or { Kind: StatisticKind.Count or StatisticKind.Rate, Ok: false };
 
     internal bool IsAbout(string scenario) => Scenario == scenario || Scenario == LoadChange.AllScenarios;
+
+    internal bool Covers(string? step) => IsOfEachStep ? step is not null : Step == step;
+
+    /// <summary>Returns the scenarios that it is about. With a stage, these are the ones that have it.</summary>
+    internal IEnumerable<Scenario> FindScenarios(RunPlan plan) =>
+        plan.Scenarios.Where(scenario => IsOfStage ? FindStage(plan, scenario) is not null : IsAbout(scenario.Name));
+
+    /// <summary>Returns the number of its stage in a scenario, or null. Among several scenarios, a number means the workload's.</summary>
+    internal int? FindStage(RunPlan plan, Scenario scenario)
+    {
+        if (!IsAbout(scenario.Name))
+        {
+            return null;
+        }
+
+        if (StageName is not null)
+        {
+            return scenario.Load.Index().Where(stage => stage.Item.Name == StageName).Min(stage => (int?)stage.Index + 1);
+        }
+
+        return Scenario == scenario.Name || plan.Scenarios.Length == 1 || scenario.Share is not null ? Stage : null;
+    }
 }
 
 /// <summary>The statistic that a threshold compares.</summary>
@@ -81,6 +125,9 @@ public sealed record Statistic(StatisticKind Kind)
 
     /// <summary>Gets which of the target's work the statistic is about, or null.</summary>
     internal WorkKind? Work { get; init; }
+
+    /// <summary>Gets whether it is about a metric of the target. <see cref="Name"/> says which.</summary>
+    internal bool IsOfTarget => Kind == StatisticKind.TargetMetric;
 
     /// <summary>Gets the percentile, also that of a metric, or 0 for other statistics.</summary>
     internal double Rank => MetricStatistic is ['p', .. var digits] && double.TryParse(digits, CultureInfo.InvariantCulture, out var rank)
@@ -132,6 +179,9 @@ public enum StatisticKind
 
     /// <summary>What the target does for each request, such as <c>target.queries</c>.</summary>
     TargetWork,
+
+    /// <summary>A metric of the target over time, such as <c>target.cpu.mean</c>.</summary>
+    TargetMetric,
 }
 
 /// <summary>The kinds of work that Orca counts inside the target.</summary>

@@ -71,6 +71,9 @@ public sealed record RunStarted
     /// <inheritdoc cref="RunReport.Team"/>
     public string? Team { get; init; }
 
+    /// <summary>Gets whether the run is a <c>--once</c>, which tries one iteration. A sink that notifies people should skip it.</summary>
+    public bool IsOnce => Plan.ThresholdsBeforeOnce is not null;
+
     internal StartRequest? Request { get; init; }
 
     /// <inheritdoc cref="RunSpec.RequestsHash"/>

@@ -19,6 +19,9 @@ internal sealed record IntervalDetail(ImmutableArray<ScenarioMeasurement> Measur
     /// <summary>How long the oldest traced request without a response has waited at the end of this interval, or zero.</summary>
     public TimeSpan LongestWait { get; init; }
 
+    /// <summary>The run time at which the load is now expected to end, if the plan has followers; otherwise null.</summary>
+    public TimeSpan? ExpectedEnd { get; init; }
+
     /// <summary>The report up to the end of this interval, without intervals. Only set every few seconds.</summary>
     public RunReport? ReportSoFar { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -74,6 +75,7 @@ internal static class PlanFingerprint
         Add("warmUp", plan.Member("warmUp"));
         Add("locations", plan.Member("locations"));
         Add("parameters", plan.Member("parameters"));
+        Add("workload", plan.Member("workload"));
         foreach (var (name, scenario) in Members(plan.Member("scenarios")))
         {
             var http = scenario.Member("http") is { ValueKind: JsonValueKind.Object } own ? own : plan.Member("http");
@@ -95,12 +97,21 @@ internal static class PlanFingerprint
             {
                 value.EnumerateArray().Index().ToList().ForEach(item => Add($"{path}[{item.Index}]", item.Item));
             }
-            else if (value.ValueKind != JsonValueKind.Undefined)
+            else if (value.ValueKind != JsonValueKind.Undefined && !IsNameOfStage(path))
             {
-                settings[path] = value.ToString();
+                settings[path] = path.Contains(".load[", StringComparison.Ordinal) ? InSeconds(value.ToString()) : value.ToString();
             }
         }
     }
+
+    private static bool IsNameOfStage(string path) =>
+        path.Contains(".load[", StringComparison.Ordinal) && path.EndsWith("].name", StringComparison.Ordinal);
+
+    // The unit of a rate changes no load, and plans before 3.0 have none.
+    private static string InSeconds(string value) =>
+        value.Contains('/', StringComparison.Ordinal) && ValueText.TryParseRate(value, out var rate, out _)
+            ? rate.ToString("0.######", CultureInfo.InvariantCulture)
+            : value;
 
     // Certificates and addresses belong to the target, and the default of maxUsers differs between versions.
     private static bool Counts(string scenario, string key, string value) => key switch

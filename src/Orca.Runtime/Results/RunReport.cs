@@ -42,6 +42,10 @@ public sealed record RunReport
     /// <summary>Gets what the caller of a host asked for; <see langword="null"/> for other runs, and before 2.8.</summary>
     public StartRequest? Request { get; init; }
 
+    /// <summary>Gets whether the run was a <c>--once</c>, which tries one iteration. It writes no files, so the JSON lacks this.</summary>
+    [JsonIgnore]
+    public bool IsOnce { get; init; }
+
     /// <summary>Gets what happened, and what to do about it.</summary>
     public RunSentence Sentence { get; init; } = new("");
 
@@ -84,6 +88,10 @@ public sealed record RunReport
     /// <summary>Gets the length of an interval.</summary>
     public TimeSpan Interval { get; init; }
 
+    /// <summary>Gets the unit in which the plan has most of its rate: <c>min</c>, <c>h</c>, <c>d</c>, or <see langword="null"/>.</summary>
+    /// <remarks>It is only for display. All rates of a report are per second.</remarks>
+    public string? RateUnit { get; init; }
+
     /// <summary>Gets the plan in the format of a plan file, including the seed. Secrets appear by name only, and credentials in URLs are redacted.</summary>
     public JsonElement Plan { get; init; } = JsonElement.Parse("{}");
 
@@ -122,6 +130,9 @@ public sealed record RunReport
     /// <summary>Gets the scenarios, in the order of the plan.</summary>
     public ImmutableArray<ScenarioReport> Scenarios { get; init; } = [];
 
+    /// <summary>Gets the mix and the stages of the scenarios with a weight; <see langword="null"/> if there are none.</summary>
+    public WorkloadReport? Workload { get; init; }
+
     /// <summary>Gets the target's queries, calls, exceptions, and bytes; <see langword="null"/> without <c>--count-work</c>.</summary>
     public TargetWork? Work { get; init; }
 
@@ -156,6 +167,11 @@ public sealed record RunReport
 
     /// <inheritdoc cref="RunIdentity.Of"/>
     internal string Identity => RunIdentity.Of(RunId, Announced);
+
+    /// <summary>Gets the run time at which the first warm-up ends. That of a follower counts from its start.</summary>
+    internal TimeSpan WarmUpEnd => Scenarios.Select(scenario => scenario.Period)
+        .Where(period => period is null || period.MeasuredFrom > period.From).Select(period => period?.MeasuredFrom ?? WarmUp)
+        .DefaultIfEmpty(WarmUp).Min();
 
     /// <summary>Gets the plan's target, or null.</summary>
     internal Uri? Target => Uri.TryCreate(Plan.Target(), UriKind.Absolute, out var address) ? address : null;
@@ -238,6 +254,9 @@ public sealed record ScenarioReport
 
     /// <summary>Gets the test's name.</summary>
     public required string Test { get; init; }
+
+    /// <summary>Gets when it ran, if it follows another scenario or is followed; otherwise <see langword="null"/>.</summary>
+    public ScenarioPeriod? Period { get; init; }
 
     /// <summary>Gets the figures of the scenario, excluding the warm-up.</summary>
     public required WorkStatistics Measured { get; init; }

@@ -6,6 +6,12 @@ public sealed record StageStatistics
     /// <summary>Gets the stage's place in the load, from 1.</summary>
     public int Number { get; init; }
 
+    /// <summary>Gets the stage's name, or <see langword="null"/>.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Gets the unit in which the plan has its rate, as <see cref="RunReport.RateUnit"/>.</summary>
+    public string? RateUnit { get; init; }
+
     /// <summary>Gets the planned load for people, such as <c>10 to 30/s</c>, or <c>3 stages</c> if neighbors share the figures.</summary>
     public string Load { get; init; } = "";
 

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Orca.Plans;
 using Orca.Plans.FileFormat;
 
 namespace Orca.Results;
@@ -47,6 +49,9 @@ public sealed record ThresholdResult
     /// <summary>Gets whether the threshold ended the run.</summary>
     public bool EndedRun { get; init; }
 
+    /// <summary>Gets what a threshold with <c>*</c> has matched; <see langword="null"/> for others, and without a match.</summary>
+    public WildcardResult? Wildcard { get; init; }
+
     /// <summary>Gets the step or endpoint that the threshold is about, or null. Not stored.</summary>
     internal string? Step { get; init; }
 
@@ -70,6 +75,21 @@ public sealed record ThresholdResult
     /// <summary>Gets what the threshold is about: its text without the operator and the limit.</summary>
     internal string Subject => ThresholdText.FindSubject(Text) ?? Text[..OperatorEnd].TrimEnd('<', '>', '=', '!', ' ');
 
+    /// <summary>Gets the results to show: this one or, for a wildcard, one for each match that didn't pass.</summary>
+    internal IEnumerable<ThresholdResult> Rows => Wildcard is { Broken: [_, ..] broken }
+        ? broken.Select(one => this with
+        {
+            Text = one.Text,
+            Value = one.Value,
+            Undecided = one.Undecided,
+            Unknown = one.Unknown,
+            Reason = one.Reason,
+            Note = null,
+            Few = false,
+            Wildcard = null,
+        })
+        : [this];
+
     private int OperatorEnd => Math.Max(0, Text.LastIndexOfAny(['<', '>', '=', '!']));
 
     internal ThresholdResult Saying(string predicate) => this with { Predicate = predicate, Reason = $"It {predicate}" };
@@ -77,3 +97,26 @@ public sealed record ThresholdResult
     internal ThresholdResult Adding(string sentence) =>
         Predicate is null ? this with { Reason = $"{Reason} {sentence}" } : Saying($"{Predicate} {sentence}");
 }
+
+/// <summary>The matches of a threshold such as <c>*/* p95 &lt; 500ms</c>. The threshold has the result of the worst one.</summary>
+/// <param name="Count">How many steps, endpoints, or scenarios it has matched.</param>
+/// <param name="Worst">The threshold as it reads for the worst match, such as <c>shop/pay p95 &lt; 500ms</c>.</param>
+public sealed record WildcardResult(int Count, string Worst)
+{
+    /// <summary>Gets the matches that didn't pass, the worst first.</summary>
+    public ImmutableArray<BrokenMatch> Broken { get; init; } = [];
+
+    /// <summary>Gets all matches, the worst first. Not stored.</summary>
+    internal List<(Threshold Planned, ThresholdResult Result)> Matches { get; init; } = [];
+
+    /// <summary>Gets the threshold of <see cref="Worst"/>. Not stored.</summary>
+    internal Threshold? Planned { get; init; }
+}
+
+/// <summary>A match of a wildcard that didn't pass. Its members mean what those of <see cref="ThresholdResult"/> do.</summary>
+/// <param name="Text">The threshold as it reads for this match.</param>
+/// <param name="Undecided">Whether the drones may be the cause.</param>
+/// <param name="Unknown">Whether its percentile is unknown.</param>
+/// <param name="Value">The measured value, or <see langword="null"/>.</param>
+/// <param name="Reason">Why it didn't pass.</param>
+public sealed record BrokenMatch(string Text, bool Undecided, bool Unknown, double? Value = null, string? Reason = null);

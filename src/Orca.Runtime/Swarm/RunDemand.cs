@@ -52,7 +52,8 @@ internal sealed record RunDemand(
         var drones = isWaiting ? Math.Max(plan.Quorum.Min, plan.Locations.Length) : roster.Count;
         var locations = isWaiting ? [.. SlotDeal.PlaceDrones(plan, drones)] : roster;
         var expires = document.IsOver ? seen : seen + plan.LeaderTimeout;
-        var length = document.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : plan.Duration;
+        var expected = ScenarioOrder.Expect(plan, document.StageEnds).Duration;
+        var length = document.Ended is { } ended ? TimeSpan.FromMilliseconds(ended.AtMs) : expected;
         return new(document.Run, plan.Name, document.Phase, document.Announced, seen, expires, drones)
         {
             Locations = plan.Locations.IsEmpty ? null : locations.CountBy(name => name).ToDictionary(),

@@ -85,7 +85,7 @@ internal sealed record RunDocument
     /// <summary>All changes of the load so far, in order.</summary>
     public ImmutableArray<LoadChange> Changes { get; init; } = [];
 
-    /// <summary>The ends of the iterations stages that were done early.</summary>
+    /// <summary>The ends of the iterations stages that were done early, and the starts of followers.</summary>
     public ImmutableArray<LoadChange> StageEnds { get; init; } = [];
 
     /// <summary>When the load starts, on the store's clock.</summary>

@@ -14,7 +14,8 @@ internal sealed class LoadCommand : RunRequestCommand, IServerCommand
 {
     private readonly Argument<string[]> _change = new("load")
     {
-        Description = "The load of the whole swarm: 800/s, 200 users, pause, or planned. To change only one scenario, write its name first.",
+        Description = "The load of the whole swarm: 800/s, 200 users, pause, or planned. A workload keeps its mix. "
+            + "To change only one scenario, write its name first.",
         Arity = new(1, 3),
     };
 

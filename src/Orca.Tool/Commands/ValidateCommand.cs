@@ -49,9 +49,9 @@ internal sealed class ValidateCommand : ToolCommand
 
         string[] scenarios = [.. plan.Scenarios.Select(scenario => scenario.Name)];
         return output.Result(
-            new(plan.Name, plan.Package?.ToString(), scenarios, plan.Quorum.Min, plan.Duration.TotalMilliseconds),
+            new(plan.Name, plan.Package?.ToString(), scenarios, plan.Quorum.Min, plan.ExpectedDuration.TotalMilliseconds),
             ToolJsonContext.Default.ValidDocument,
             $"The plan '{plan.Name}' is valid: {Figures.Count(scenarios.Length, "scenario")} ({string.Join(", ", scenarios)}), "
-            + $"{DurationText.Format(plan.Duration)}, {Figures.Count(plan.Quorum.Min, "drone")}.");
+            + $"{DurationText.Format(plan.ExpectedDuration)}, {Figures.Count(plan.Quorum.Min, "drone")}.");
     }
 }

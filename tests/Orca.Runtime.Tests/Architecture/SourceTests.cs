@@ -85,6 +85,7 @@ public sealed partial class SourceTests
     private static bool IsForOneFile(string file) => file is "src/Orca.Hosting/Programs/LoadTest.cs" or "src/Orca.Hosting/LoadTestResult.cs" or "src/Orca.Hosting/LoadTestFailedException.cs" or "src/Orca.Hosting/Programs/Stages.cs" or "src/Orca.Runtime/Plans/Load.cs"
         or "src/Orca.Hosting/Programs/LoadTest.Leaks.cs" or "src/Orca.Hosting/Programs/LoadTest.Watching.cs"
         or "src/Orca.Hosting/Programs/LoadTest.Service.cs" or "src/Orca.Hosting/Programs/LoadTest.Comparison.cs"
+        or "src/Orca.Hosting/Programs/LoadTest.Workload.cs"
         or "src/Orca.ServiceHook/StartupHook.cs" // .NET looks for it outside any namespace.
         or "src/Orca.Hosting/Programs/LambdaTest.cs" // Its full name is the category of a program's log.
         or "src/Orca.Hosting/Programs/SetUpContext.cs" or "src/Orca.Pages/WebPage.cs" or "src/Orca.Pages/Failures/PageException.cs"

@@ -30,6 +30,14 @@ internal static class KnownRuns
         ["dropped"] = new(Share("dropped", 75, of: 100), limits => Run((user, ct) => WaitAsync(user, 350, ct), Hundred, limits, users: 1)),
         ["stuck"] = new([new("stuck", 20, "%")], limits => Run(HangSometimesAsync, Hundred, limits)),
 
+        // Over 20 s, the values are 10, 20, and so on, and end with 200.
+        ["target metric"] = new(
+            [
+                .. from truth in ((string Name, double Value)[])[("min", 10), ("mean", 105), ("p75", 152.5), ("max", 200), ("last", 200)]
+                   select new Truth($"target.queue.{truth.Name}", truth.Value),
+            ],
+            limits => new SimulatedMetric(at => [10 * at]).Run([.. limits])),
+
         // Messages enter every 20 ms, leave every 25 ms, and then take another 200 ms.
         ["slow queue"] = new(
             [

@@ -12,6 +12,7 @@ using Orca.Plans.Schedule;
 using Orca.Results;
 using Orca.Results.Merging;
 using Orca.Results.Reporting;
+using Orca.Swarm;
 using Orca.Tests.Execution;
 using Orca.Tests.Simulation;
 
@@ -143,7 +144,8 @@ internal sealed class OracleRun
             Drones = [.. drones.Select((drone, rank) => Describe(drone.Key, rank))],
             StartTime = _time.GetUtcNow(),
         });
-        ledger.Follow(Case.Changes);
+        var changes = Case.Changes;
+        ledger.Follow(changes);
         var ending = new RunEnding { EndTime = _time.GetUtcNow(), RunTime = plan.Duration };
         var problems = drones.Select(drone => drone.Problem).OfType<Problem>().ToList();
         if (problems.Find(problem => problem.Code != ProblemCode.FailedStarts || problems.Count == drones.Count) is { } problem)
@@ -162,7 +164,16 @@ internal sealed class OracleRun
             var isDue = at.Ticks / plan.Interval.Ticks % ReportsEvery == 0;
             drones.FindAll(drone => isDue && !drone.IsOver && at >= drone.SilentTo).ForEach(drone => ledger.Add(drone.Cut(at)));
             Closed.AddRange(ledger.CloseIntervals([.. drones.Where(drone => !drone.IsLost).Select(drone => drone.Key)], _time.Now - start));
-            var isBroken = ledger.IsTargetUnreachable() || ledger.BrokenAbortingThresholds().Count > 0;
+            var follower = at < ending.RunTime ? ledger.FindReadyFollower() : null;
+            if (follower is { Failed: null })
+            {
+                changes = changes.Add(new("", follower.Name, LoadChange.NextStage, at + RunTimings.NextStageAhead, "leader"));
+                ledger.Follow(changes);
+                drones.ForEach(drone => drone.Engine.Follow(changes));
+                ending = ending with { RunTime = plan.After(changes).Duration };
+            }
+
+            var isBroken = ledger.IsTargetUnreachable() || ledger.BrokenAbortingThresholds().Count > 0 || follower is { Failed: not null };
             var isDone = drones.TrueForAll(drone => drone.IsOver || drone.Engine.IsDone);
             var lacksFiles = !isBroken && Case.Links.Any(link => link.Trouble == Trouble.NoFiles && at.TotalSeconds == link.At + 3);
             if (at < ending.RunTime && (isBroken || isDone || lacksFiles))

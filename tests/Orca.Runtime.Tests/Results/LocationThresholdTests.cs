@@ -236,18 +236,26 @@ public sealed class LocationThresholdTests
         {
             var expected = tail.Split(' ') switch
             {
-                ["during", "stage", "2"] => "2/",
                 ["in", not "'" and var name] => $"/{name}",
-                ["in", not "'" and var name, "during", "stage", "2"] => $"2/{name}",
-                ["during", "stage", "2", "in", not "'" and var name] => $"2/{name}",
+                ["in", not "'" and var name, .. var rest] when FindStage(rest) is { } stage => $"{stage}/{name}",
+                [.. var rest, "in", not "'" and var name] when FindStage(rest) is { } stage => $"{stage}/{name}",
+                var all when FindStage(all) is { } stage => $"{stage}/",
                 _ => "rejected",
             };
 
-            var found = ThresholdText.Parse($"count < 1 {tail}").TryGet(out var read, out _) ? $"{read.Stage}/{read.Location}" : "rejected";
+            var isRead = ThresholdText.Parse($"count < 1 {tail}").TryGet(out var read, out _);
+            var found = isRead ? $"{read!.Stage}{read.StageName}/{read.Location}" : "rejected";
 
             // Two quotes make a name of the words between them.
             Assert.True(found == expected || tail.Count(c => c == '\'') > 1, $"{tail}: {found}");
         }
+
+        static string? FindStage(string[] some) => some switch
+        {
+            ["during", "stage", "2"] => "2",
+            ["during", .. [] or ["stage"], "eu" or "s"] => some[^1],
+            _ => null,
+        };
     }
 
     private static Case With(Link first, Link last) =>

@@ -151,12 +151,11 @@ public sealed class StageThresholdTests
     [InlineData("shop p95 < 1s during stage 3", "of 'shop', which has no load.")]
     [InlineData("shop p95 < 1s during stage 1", "which ends within the warm-up.")]
     [InlineData("p95 < 1s during stage 2", "each scenario has its own stages. Begin it with a scenario")]
-    [InlineData("shop p95 < 1s during stage 0", "expected 'during stage' and a number from 1, found 'during stage 0'.")]
+    [InlineData("shop p95 < 1s during stage 0", "expected 'during stage' and a number from 1, or a stage's name, found 'during stage 0'.")]
     [InlineData("shop p95 < 1s during stage 99999999999", "expected 'during stage' and a number from 1")]
-    [InlineData("shop p95 < 1s during peak", "expected 'during stage' and a number from 1")]
-    [InlineData("shop p95 < 1s in stage 2", "found 'in stage 2'. Write it like this: checkout p95 < 300ms during stage 2.")]
+    [InlineData("shop p95 < 1s during peak", "names the stage 'peak', which the load doesn't have")]
+    [InlineData("shop p95 < 1s in stage 2", "found 'in stage 2'. Write it like this: checkout p95 < 300ms during stage 2, or during")]
     [InlineData("shop p95 < 1 s stage 2", "expected 'during stage' and a number from 1")]
-    [InlineData("shop/pay p95 < 1s during stage 2", "not for steps or endpoints.")]
     [InlineData("shop checks > 99% during stage 2", "doesn't measure this statistic for each stage.")]
     public void Read_StageThatCannotBeJudged_IsOneProblem(string threshold, string expected)
     {
@@ -185,10 +184,11 @@ public sealed class StageThresholdTests
             {
                 [] => "none",
                 ["during", "stage", ("2" or "12") and var number] => number,
+                ["during", "eu"] or ["during", "stage", "eu"] => "eu",
                 _ => "rejected",
             };
 
-            var found = ThresholdText.Parse($"p95 < 1s {tail}").TryGet(out var read, out _) ? $"{read.Stage}" : "rejected";
+            var found = ThresholdText.Parse($"p95 < 1s {tail}").TryGet(out var read, out _) ? $"{read.Stage}{read.StageName}" : "rejected";
 
             Assert.Equal((tail, expected), (tail, found is "" ? "none" : found));
         }

@@ -15,7 +15,8 @@ public sealed class ConfigurationPageTests
         List<OrcaOptions>(OrcaOptions.Section),
         List<RedisOptions>(RedisOptions.Section),
         List<DashboardOptions>(DashboardOptions.Section),
-        List<ElasticsearchOptions>(ElasticsearchOptions.Section));
+        List<ElasticsearchOptions>(ElasticsearchOptions.Section),
+        List<PrometheusOptions>(PrometheusOptions.Section));
 
     [Fact]
     public void ExitCodes_OfARun_AreOnTheirPage()

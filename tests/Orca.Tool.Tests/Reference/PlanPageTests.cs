@@ -66,8 +66,8 @@ public sealed class PlanPageTests
             return $" Example: `{(example is JsonArray list ? list.ToJsonString() : $"{example}")}`.";
         }
 
-        var (least, most) = ((long?)Find(key, "minimum"), (long?)Find(key, "maximum"));
-        return least < most ? Invariant($" From {least:N0} to {most:N0}.") : "";
+        var (least, most) = ((decimal?)Find(key, "minimum"), (decimal?)Find(key, "maximum"));
+        return least < most ? Invariant($" From {least:#,0.###} to {most:N0}.") : "";
     }
 
     private static JsonNode? Find(JsonNode key, string keyword) =>

@@ -10,7 +10,7 @@ public sealed class StatisticsPageTests
     private static readonly string[] Examples =
     [
         "p95 < 250ms", "mean < 100ms", "min > 1ms", "max < 2s", "rate > 150/s", "count >= 1000", "errors < 1%", "http.errors < 0.5%",
-        "checks > 99%", "metric.queue.max < 100", "dropped < 1%", "stuck < 5%", "target.queries <= 3",
+        "checks > 99%", "metric.queue.max < 100", "dropped < 1%", "stuck < 5%", "target.queries <= 3", "target.cpu.mean < 80%",
         "messages.sent > 1000", "messages.received.rate > 50/s", "first.p95 < 500ms", "gap.p99 < 2s", "streams.errors < 1%",
         "delivery.chat.p99 < 200ms", "delivery.chat.lost < 1", "delivery.chat.duplicates < 1", "delivery.chat.reordered < 1%",
     ];

@@ -20,11 +20,17 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
 
     public RunPlan CreatePlan(CapacityTrial trial) => Rules.CreatePlan(plan, Search, trial);
 
-    /// <summary>Judges a trial. Returns null if it must run again, because think time may have broken the default condition.</summary>
-    public CapacityTrial? Add(CapacityTrial trial, RunReport report)
+    /// <summary>Moves on past the rows that a run has used.</summary>
+    public void SkipRowsOf(RunReport report)
     {
         _rows.Add(report);
         _rows.BeginRound();
+    }
+
+    /// <summary>Judges a trial. Returns null if it must run again, because think time may have broken the default condition.</summary>
+    public CapacityTrial? Add(CapacityTrial trial, RunReport report)
+    {
+        SkipRowsOf(report);
         var judged = Rules.Judge(trial, report) with { Users = CountUsers(trial, report) };
         if (Rules.LeaveOutThinking(report) is { } active)
         {
@@ -49,7 +55,10 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
     public CapacityReport Conclude()
     {
         var found = Search.Conclude();
-        var sentence = Phrases.Join([found.Sentence, .. _warnings])!;
+        var inUnit = plan.RateUnit is { } unit && found.Rate is { } rate
+            ? $"{Figures.Rate((double)rate)} is {Figures.Rate((double)rate, unit)}."
+            : null;
+        var sentence = Phrases.Join([found.Sentence, inUnit, .. _warnings])!;
         var warnings = found.Trials.Select(trial => trial.Saturation).Concat(_warnings).OfType<string>().Distinct();
         return found with
         {
@@ -63,7 +72,7 @@ internal sealed class SearchTrials(RunPlan plan, TrialRules rules, RateSearch se
     // By Little's law. Users pile up until the first iterations end, so a trial has to be longer than those.
     private int? CountUsers(CapacityTrial trial, RunReport report)
     {
-        var hasUsers = Rules.Scenario.Load.Any(stage => stage is UsersStage);
+        var hasUsers = Rules.Scenario.Load.Any(stage => stage is UsersStage) && report.Workload is null;
         if (!hasUsers || report.Scenarios[0].Measured is not { Active: not null, Response: { } response })
         {
             return null;

@@ -10,7 +10,7 @@ using Orca.Results.Thresholds;
 
 namespace Orca.Analysis.Capacity;
 
-/// <summary>Makes the plan of a trial from one scenario and some conditions, and judges its report.</summary>
+/// <summary>Makes the plan of a trial from one scenario or the workload, and some conditions, and judges its report.</summary>
 internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Threshold> Conditions)
 {
     private const string DefaultTime = "p99 < 1s";
@@ -36,16 +36,24 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     /// <summary>Chooses the scenario and the conditions. Without any, the plan's thresholds apply, as far as they hold at any rate.</summary>
     public static Outcome<TrialRules> Create(RunPlan plan, string? name, string? until)
     {
-        name ??= plan.Scenarios.Except(ConsumerScenarios.Find(plan, plan.Scenarios)).ToList() is [var sender] ? sender.Name : null;
+        var senders = plan.Scenarios.Except(ConsumerScenarios.Find(plan, plan.Scenarios)).Where(one => !one.IsChore).ToList();
+        name ??= plan.Workload?.Name ?? (senders is [var sender] ? sender.Name : null);
         string[] names = [.. plan.Scenarios.Select(known => known.Name)];
-        if (plan.Scenarios.Where(known => known.Name == (name ?? known.Name)).ToList() is not [var scenario])
+        if (plan.Scenarios.Union(plan.Loads).Where(known => known.Name == (name ?? known.Name)).ToList() is not [var scenario])
         {
             return name is null
-                ? new Problem($"A search needs one scenario, but the plan has {names.Length}: {string.Join(", ", names)}.") { Advice = "Choose one with --scenario." }
+                ? new Problem($"A search needs one scenario, but the plan has {names.Length}: {string.Join(", ", names)}.")
+                {
+                    Advice = "Choose one with --scenario, or give them weights in a workload.",
+                }
                 : new Problem($"The plan has no scenario '{Redaction.ForDisplay(name)}'.") { Advice = NearestName.Advice(name, names) };
         }
 
-        List<Threshold> conditions = until is not null ? [] : [.. plan.Thresholds.Where(threshold => FindFault(threshold, scenario) is null).Select(threshold => threshold with { Abort = false, After = default })];
+        List<Threshold> conditions = until is not null ? [] :
+        [
+            .. plan.Thresholds.Where(threshold => FindFault(threshold, scenario, plan) is null)
+                .Select(threshold => threshold with { Abort = false, After = default }),
+        ];
         var needsTime = until is null && !conditions.Exists(condition => StatisticText.IsTime(condition.Statistic));
         string[] defaults = needsTime ? [DefaultTime] : [];
         foreach (var text in until is null ? defaults : Commas().Split(until))
@@ -55,7 +63,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
                 return problems;
             }
 
-            if (FindFault(condition, scenario) is { } fault)
+            if (FindFault(condition, scenario, plan) is { } fault)
             {
                 return new Problem($"The condition '{condition.Text}' {fault}.") { Advice = "Write conditions such as \"p99 < 200ms, errors < 0.1%\"." };
             }
@@ -72,7 +80,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     /// <summary>Returns rules whose default condition leaves out think time, once a trial has thought; otherwise null.</summary>
     /// <remarks>A search doesn't begin with them, so that the answer for a test that never thinks names the plain p99.</remarks>
     public TrialRules? LeaveOutThinking(RunReport report) =>
-        HasDefaultTime && report.Scenarios[0].Measured.Active is not null
+        HasDefaultTime && WorkOf(report).Active is not null
         && ThresholdText.Parse(DefaultActiveTime).TryGet(out var active, out _)
             ? new(Scenario, Conditions.SetItem(Conditions.Length - 1, active)) { Queue = Queue }
             : null;
@@ -80,25 +88,43 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     public RunPlan CreatePlan(RunPlan plan, RateSearch search, CapacityTrial trial)
     {
         var warmUp = plan.WarmUp > TimeSpan.Zero ? plan.WarmUp : TimeSpan.FromMilliseconds(Math.Floor(WarmUpShare * search.Length.TotalMilliseconds));
-        ImmutableArray<LoadStage> load = [new RateStage(trial.Rate, trial.Rate, warmUp + search.LengthOf(trial))];
-        var users = ScenarioReader.MaxUsersUnder(Scenario, load);
-        var searched = Scenario with { Load = load, MaxUsers = users, StartAfter = search.Pause, Pace = default };
+        var length = warmUp + search.LengthOf(trial);
+        RateStage stage = new(trial.Rate, trial.Rate, length) { Name = FindStageName(Scenario), Unit = plan.RateUnit };
+        var searched = Scenario.WithLoad([stage], search.Pause) with { Pace = default };
+        plan = plan with { WarmUp = search.Pause + warmUp, Thresholds = Conditions };
+        if (plan.Workload?.Name == Scenario.Name)
+        {
+            var mix = plan.FindAll(Scenario.Name).Select(one => one.Share!.Apply(searched, one) with { Pace = default });
+            return plan with { Workload = searched, Scenarios = [.. mix, .. ListBeside(plan, searched)] };
+        }
 
         // The receivers of queues stay, and use the pause for what an earlier trial has left.
         var receivers = ConsumerScenarios.Find(plan, [searched, .. plan.Scenarios.Where(other => other.Name != Scenario.Name)])
             .Select(other => Hold(other, searched.End)).ToList();
         var conditions = receivers.Count == 0 ? Conditions : [.. Conditions.Select(WithoutReceivers)];
-        return plan with { WarmUp = search.Pause + warmUp, Thresholds = conditions, Scenarios = [searched, .. receivers] };
+        return plan with { Thresholds = conditions, Workload = null, Scenarios = [searched, .. receivers] };
+    }
+
+    /// <summary>Returns the plan of the scenarios that the searched one follows, which run once before the trials; or null.</summary>
+    public RunPlan? CreatePreparation(RunPlan plan)
+    {
+        if (plan.Scenarios.Intersect(ScenarioOrder.ListBefore(plan, Scenario)).ToList() is not [_, ..] before)
+        {
+            return null;
+        }
+
+        var own = plan.Thresholds.Where(threshold => before.Exists(scenario => scenario.Name == threshold.Scenario));
+        return ScenarioOrder.Arrange(ScenarioChoice.WithOnly(plan, before) with { WarmUp = default, Thresholds = [.. own] });
     }
 
     public CapacityTrial Judge(CapacityTrial trial, RunReport report)
     {
-        var work = report.Scenarios[0].Measured;
+        var work = WorkOf(report);
         trial = trial with
         {
             P99 = ((IsAboutActive ? work.Active : null) ?? work.Response)?.P99,
             DeliveryP99 = report.Queues?.FirstOrDefault(queue => queue.Name == Queue)?.Delay?.P99,
-            Failed = Failures.Of(report.Scenarios[0]).Worst.Share,
+            Failed = ListSearched(report).Max(scenario => Failures.Of(scenario).Worst.Share),
             Duration = report.EndTime - report.StartTime is { } whole && whole > report.RunTime ? whole : report.RunTime,
             RunId = report.RunId,
             Diagnosis = report.Diagnosis is { Traces: not null } watched ? watched : null,
@@ -133,10 +159,31 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
 
     private string? NameSlowest(RunReport report)
     {
-        var endpoints = report.Scenarios[0].Measured.Endpoints;
+        ImmutableArray<EndpointStatistics> endpoints = [.. ListSearched(report).SelectMany(scenario => scenario.Measured.Endpoints)];
         var hasFailedTime = report.Thresholds.Any(limit => limit is { Passed: false, Unit: "ms" });
         return Queue is null && endpoints.Length > 1 && hasFailedTime ? RequestText.Slowest(endpoints) : null;
     }
+
+    private static IEnumerable<ScenarioReport> ListSearched(RunReport report) => report.Scenarios.Take(report.Workload?.Mix.Length ?? 1);
+
+    private static WorkStatistics WorkOf(RunReport report) => report.Workload is null ? report.Scenarios[0].Measured : report.Totals;
+
+    // A trial stands for the longest stage with a name, so the limits for that stage apply.
+    private static string? FindStageName(Scenario scenario) =>
+        scenario.Load.MaxBy(stage => (stage.Name is not null, stage.Duration))!.Name;
+
+    /// <summary>Lists the scenarios that run beside a workload, each with the level of its longest stage for the whole trial.</summary>
+    private static IEnumerable<Scenario> ListBeside(RunPlan plan, Scenario searched) =>
+        from scenario in plan.Scenarios.Except(ScenarioOrder.ListBefore(plan, plan.Workload!))
+        where scenario.Share is null && !ScenarioOrder.ListBefore(plan, scenario).Exists(before => before.Share is not null)
+        let held = scenario.MainStage switch
+        {
+            RateStage rate => rate with { From = Math.Max(rate.From, rate.To), To = Math.Max(rate.From, rate.To), Iterations = null },
+            UsersStage users => users with { From = Math.Max(users.From, users.To), To = Math.Max(users.From, users.To) },
+            _ => (LoadStage?)null,
+        }
+        where held is not null
+        select scenario.WithLoad([held with { Duration = searched.End, Name = null }]);
 
     private static string? ChooseQueue(RunPlan plan, List<Threshold> conditions) =>
         plan.Queues.Select(queue => queue.Name).MaxBy(name => conditions.Exists(condition => condition.Statistic.Name == name));
@@ -149,14 +196,14 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         var stage = ConsumerScenarios.HasOneIterationEach(receivers)
             ? receivers.Load[0] with { Duration = receivers.Load[0].Duration + length }
             : new UsersStage(users, users, length);
-        return receivers with { Load = [stage], StartAfter = default };
+        return receivers.WithLoad([stage]);
     }
 
     // The iteration of a listener is as long as the trial.
     private Threshold WithoutReceivers(Threshold condition)
     {
         var text = $"'{Scenario.Name}' {SwarmPrefix().Replace(condition.Text, "")}";
-        var isOfAll = condition is { Scenario: JudgedWork.SwarmName, Step: null, Statistic.Of: null };
+        var isOfAll = condition is { Scenario: JudgedWork.SwarmName, Step: null, IsWildcard: false, Statistic.Of: null };
         return isOfAll && ThresholdText.Parse(text).TryGet(out var own, out _) ? own : condition;
     }
 
@@ -166,9 +213,11 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         Text = $"The backlog of '{queue.Name}' grew to {Figures.Count(queue.PeakBacklog, "message")}.",
     };
 
-    private static string? FindFault(Threshold condition, Scenario scenario) =>
-        condition.Scenario != scenario.Name && condition.Scenario != JudgedWork.SwarmName ? $"isn't about the scenario '{scenario.Name}'"
-        : condition.Stage is not null ? "names a stage, but a search replaces the stages"
+    private static string? FindFault(Threshold condition, Scenario scenario, RunPlan plan) =>
+        !plan.FindAll(scenario.Name).Any(searched => condition.IsAbout(searched.Name)) ? $"isn't about the scenario '{scenario.Name}'"
+        : condition.Stage is not null || (condition.StageName ?? FindStageName(scenario)) != FindStageName(scenario)
+            ? "names a stage, but a search replaces the stages"
+        : TargetMetricReader.FindFault(condition, plan) is not null ? "doesn't fit the plan's target metrics"
         : condition is { Statistic: { Kind: StatisticKind.Rate or StatisticKind.Count, Ok: not false } } || (condition is { InPercent: false, Operator: ">" or ">=" } && ThresholdJudge.IsAmount(condition.Statistic))
             ? "depends on the rate, which the search changes"
         : condition.Operator is ">" or ">=" && (StatisticText.IsTime(condition.Statistic)

@@ -94,7 +94,7 @@ internal sealed class ComparisonJudge
 
     private static Finding FindingOf(ThresholdResult broken) => broken switch
     {
-        _ when LargeChanges.LimitsWork(broken) => Finding.MoreWork,
+        _ when LargeChanges.LimitsWork(broken) || LargeChanges.LimitsTarget(broken) => Finding.MoreWork,
         { Unit: "ms" } => Finding.Slower,
         _ => broken.Unit == "/s" && broken.Value < broken.Limit ? Finding.Slower : Finding.MoreFailures,
     };

@@ -66,9 +66,12 @@ internal static class LargeChanges
     public static bool LimitsWork(ThresholdResult threshold) =>
         ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _) && planned.Statistic.Work is not null;
 
+    public static bool LimitsTarget(ThresholdResult threshold) =>
+        ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _) && planned.Statistic.IsOfTarget;
+
     private static bool LimitsRequestTime(ThresholdResult threshold, RunReport run) =>
         threshold.Unit == "ms" && ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _)
-        && (planned.Statistic.OfRequests is not null
+        && (planned.Statistic.OfRequests is not null || planned.IsOfEachStep
             || run.Scenarios.SelectMany(scenario => scenario.Measured.Endpoints).Any(endpoint => endpoint.Name == planned.Step));
 
     private static bool IsAlwaysFarAbove(FailureShare[] runs, FailureShare[] others) =>

@@ -59,8 +59,8 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
             where scenario.Load.Any(stage => stage.HasLoad)
             let own = CountUsers(scenario)
             let count = isShort ? Math.Min(iterations ?? long.MaxValue, Math.Max(own, UsualUsers * IterationsPerUser)) : CountIterations()
-            select scenario with { Load = [new IterationsStage(count, (int)Math.Min(own, count), LongestRound)], StartAfter = default };
-        return plan with { Scenarios = [.. scenarios], Thresholds = [], WarmUp = default };
+            select scenario.WithLoad([new IterationsStage(count, (int)Math.Min(own, count), LongestRound)]);
+        return plan with { Scenarios = [.. scenarios], Workload = null, Thresholds = [], WarmUp = default };
     }
 
     public void Add(LeakRoundKind kind, RunReport run)

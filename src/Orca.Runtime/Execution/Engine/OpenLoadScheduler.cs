@@ -57,7 +57,8 @@ internal sealed class OpenLoadScheduler
         return users;
     }
 
-    public int CountWantedAtZero() => _load.Scenario.Load.OfType<RateStage>()
+    // The users of a follower may need what its predecessor creates, such as their accounts.
+    public int CountWantedAtZero() => _load.Scenario.Follows is not null ? 0 : _load.Scenario.Load.OfType<RateStage>()
         .Select(stage => Math.Min(stage.UsersAtStart, _load.Scenario.MaxUsers)).DefaultIfEmpty().Max();
 
     /// <summary>Counts the arrivals before a late start now, because after hours of load that would hold up the dispatcher.</summary>

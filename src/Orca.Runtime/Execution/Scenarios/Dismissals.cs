@@ -15,7 +15,7 @@ internal sealed class Dismissals(RunPlan plan, Scenario scenario, RunClock clock
     public bool EndsEarly { get; set; } = scenario.End < plan.Duration + plan.QueueTimeout;
 
     /// <summary>Gets whether a user can leave before the run ends, as planned or by a change of the load. Only then does each user need a separate token.</summary>
-    public bool ArePossible { get; } = scenario.End < plan.Duration + plan.QueueTimeout
+    public bool ArePossible { get; } = scenario.End < plan.Duration + plan.QueueTimeout || scenario.Follows is not null
         || scenario.Load.Any(stage => stage is UsersStage) || scenario.Load.SkipLast(1).Any(stage => stage is IterationsStage);
 
     /// <summary>Begins a user's grace, if it is at work. From the end of the run on, <see cref="LoadDrain"/> does that for all.</summary>

@@ -12,7 +12,9 @@ internal sealed class ScenarioLoad : IDisposable
 {
     private readonly ConcurrentDictionary<string, string?> _errorPlaces = new(StringComparer.Ordinal);
     private readonly HashSet<string> _stepsWithRequestTimes;
-    private readonly TimeSpan _warmUp;
+    private readonly bool _timesRequestsOfEachStep;
+    private readonly RunPlan _plan;
+    private TimeSpan _warmUp;
     private long _firstPauseAt = long.MaxValue;
 
     public ScenarioLoad(LoadEngineOptions options, int index, RunState run)
@@ -41,7 +43,7 @@ internal sealed class ScenarioLoad : IDisposable
         Http = new ScenarioHttp(this, options, test);
         Targets = options.Targets;
         Interval = options.Plan.Interval;
-        _warmUp = options.Plan.WarmUp;
+        (_plan, _warmUp) = (options.Plan, Scenario.WarmUpEnd(options.Plan.WarmUp));
 
         // Without a warm-up, what users do before the load is measured too, such as logging in.
         MeasuredFrom = _warmUp > TimeSpan.Zero ? long.MaxValue : long.MinValue;
@@ -49,7 +51,7 @@ internal sealed class ScenarioLoad : IDisposable
 
         var ofRequests = options.Plan.Thresholds.Where(one => one.IsAbout(Scenario.Name) && one.Statistic.OfRequests is not null).ToList();
         _stepsWithRequestTimes = [.. ofRequests.Select(threshold => threshold.Step).OfType<string>()];
-        TimesRequestsOfStages = ofRequests.Exists(threshold => threshold.Stage is not null);
+        _timesRequestsOfEachStep = ofRequests.Exists(threshold => threshold.IsOfEachStep);
 
         // Endpoints that thresholds name must not end up among those beyond the limit.
         EndpointsInThresholds =
@@ -70,7 +72,8 @@ internal sealed class ScenarioLoad : IDisposable
             Recorder.Rare.CannotWatch();
         }
 
-        foreach (var threshold in options.Plan.Thresholds.Where(threshold => threshold is { Step: not null, Statistic.Of: not null }))
+        var ofStreams = options.Plan.Thresholds.Where(one => one is { Step: not null, IsOfEachStep: false, Statistic.Of: not null });
+        foreach (var threshold in ofStreams)
         {
             Recorder.Streams.NumberOf(threshold.Step!);
         }
@@ -90,9 +93,6 @@ internal sealed class ScenarioLoad : IDisposable
     public FailureCover Cover { get; }
 
     public UserIds Ids { get; }
-
-    /// <summary>Gets whether a threshold needs the times of the requests in a stage.</summary>
-    public bool TimesRequestsOfStages { get; }
 
     public HashSet<string> EndpointsInThresholds { get; }
 
@@ -194,7 +194,6 @@ internal sealed class ScenarioLoad : IDisposable
     /// <summary>Called when the start of the run is known.</summary>
     public void Begin()
     {
-        MeasuredFrom = Run.Clock.TimestampAt(_warmUp);
         StartsAt = Run.Clock.TimestampAt(TimeSpan.Zero);
         SetTimesOfStages();
         Recorder.LoadBegins();
@@ -204,7 +203,7 @@ internal sealed class ScenarioLoad : IDisposable
     public bool Follow(IEnumerable<LoadChange> changes)
     {
         Schedule = Schedule.With(changes);
-        if (Schedule.Scenario.Load.SequenceEqual(Scenario.Load))
+        if (Schedule.Scenario.HasTimesOf(Scenario))
         {
             return false;
         }
@@ -262,7 +261,7 @@ internal sealed class ScenarioLoad : IDisposable
     public void CountRequest(MeasuredPart part, long began, UserStep[] outer, in RequestMeasurement request)
     {
         Recorder.Request(part, request);
-        Stages?.Request(began, request);
+        Stages?.Request(began, outer, request);
         TimeForThresholds(part, request.Step, request);
         foreach (var step in outer)
         {
@@ -301,12 +300,12 @@ internal sealed class ScenarioLoad : IDisposable
     // If one drone counted such a name among those beyond the limit, the threshold would see only the other drones.
     private void ReserveNames(Threshold threshold)
     {
-        if (threshold.Step is { } step && !step.Contains(" /", StringComparison.Ordinal))
+        if (threshold is { Step: { } step, IsOfEachStep: false } && !step.Contains(" /", StringComparison.Ordinal))
         {
             Recorder.Steps.Reserve(step);
         }
 
-        if (threshold.Statistic.Name is { } name)
+        if (threshold.Statistic is { Name: { } name, IsOfTarget: false })
         {
             var table = threshold.Statistic.Kind switch
             {
@@ -320,7 +319,7 @@ internal sealed class ScenarioLoad : IDisposable
 
     private void TimeForThresholds(MeasuredPart part, int step, in RequestMeasurement request)
     {
-        if (_stepsWithRequestTimes.Count > 0 && _stepsWithRequestTimes.Contains(Recorder.NameOfStep(step)))
+        if (_stepsWithRequestTimes.Count > 0 && (_timesRequestsOfEachStep || _stepsWithRequestTimes.Contains(Recorder.NameOfStep(step))))
         {
             var measured = Recorder.OwnStep(part, step);
             (measured.RequestTimes ??= new(measured.Service.Precision)).Record(request);
@@ -329,10 +328,12 @@ internal sealed class ScenarioLoad : IDisposable
 
     private void SetTimesOfStages()
     {
+        _warmUp = Scenario.WarmUpEnd(_plan.WarmUp);
+        MeasuredFrom = Run.Clock.TimestampAt(_warmUp);
         EndsAt = Math.Min(EndsAt, Run.Clock.TimestampAt(Scenario.End));
         FirstArrivalsTo = Run.Clock.TimestampAt(Scenario.FirstArrivals(_warmUp).To);
         LastUsersFrom = Run.Clock.TimestampAt(Scenario.LastUsers.From);
-        Stages = StagePeriod.Of(Scenario, _warmUp) is [_, ..] periods ? new(periods, this) : null;
+        Stages = StagePeriod.Of(Scenario, _plan.WarmUp) is [_, ..] periods ? new(periods, this, _plan) : null;
         _firstPauseAt = Run.Clock.TimestampAt(Schedule.Times.Periods.FirstOrDefault().To);
     }
 }

@@ -171,22 +171,35 @@ internal sealed class Failure(string firstKind)
 /// <summary>The places of a scenario whose failures a threshold counts.</summary>
 internal sealed class FailureCover
 {
-    private readonly HashSet<string?> _failures;
-    private readonly HashSet<string?> _requests;
-    private readonly HashSet<string?> _streams;
+    private readonly List<Threshold> _failures;
+    private readonly List<Threshold> _requests;
+    private readonly List<Threshold> _streams;
 
     public FailureCover(RunPlan plan, string scenario)
     {
-        var own = plan.Thresholds.Where(threshold => threshold.IsAbout(scenario) && threshold.Stage is null).ToList();
-        _failures = [.. own.Where(threshold => threshold is { CountsFailures: true, Step: not null }).Select(threshold => threshold.Step)];
-        _requests = [.. own.Where(threshold => threshold.Statistic.Kind == StatisticKind.HttpErrors).Select(threshold => threshold.Step)];
-        _streams = [.. own.Where(threshold => threshold.Statistic.Of == StreamFigure.Errors).Select(threshold => threshold.Step)];
+        var own = plan.Thresholds.Where(threshold => threshold.IsAbout(scenario) && !threshold.IsOfStage).ToList();
+        _failures = own.FindAll(threshold => threshold is { CountsFailures: true, Step: not null });
+        _requests = own.FindAll(threshold => threshold.Statistic.Kind == StatisticKind.HttpErrors);
+        _streams = own.FindAll(threshold => threshold.Statistic.Of == StreamFigure.Errors);
     }
 
-    public bool CoversStep(string? step) => _failures.Contains(step);
+    public bool CoversStep(string? step) => Covers(_failures, step);
 
-    public bool CoversStream(string name) => _streams.Contains(null) || _streams.Contains(name);
+    public bool CoversStream(string name) => Covers(_streams, null) || Covers(_streams, name);
 
     public bool CoversRequest(string step, string endpoint) =>
-        _requests.Contains(null) || _requests.Contains(step) || _requests.Contains(endpoint) || _failures.Contains(endpoint);
+        Covers(_requests, null) || Covers(_requests, step) || Covers(_requests, endpoint) || Covers(_failures, endpoint);
+
+    private static bool Covers(List<Threshold> thresholds, string? name)
+    {
+        foreach (var threshold in thresholds)
+        {
+            if (threshold.Covers(name))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

@@ -161,6 +161,7 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
             && ReferenceEquals(Interlocked.CompareExchange(ref _outcome, Closed, Passed), Passed))
         {
             user.Load.Recorder.StepFailedLate(_part, Number, failure.Kind, failure.Message);
+            user.Load.Stages?.FindStep(_began, Number)?.Failed += 1;
         }
 
         return true;
@@ -190,6 +191,13 @@ internal abstract class UserStep(SimulatedUser user, string name) : Step
         }
 
         CountThinking(now);
+        if (user.Load.Stages?.FindStep(_began, Number) is { } inStage)
+        {
+            inStage.Times.RecordIfKnown(isCut ? -1 : time);
+            inStage.Failed += !isCut && (kind ?? request?.Kind) is not null ? 1 : 0;
+            inStage.Interrupted += isCut ? 1 : 0;
+        }
+
         using var secrets = kind is null && request is null ? default : user.HideSecrets();
         if (isCut)
         {

@@ -27,7 +27,7 @@ internal sealed class ConsoleProgress(ConsoleColors ink)
         var drones = Figures.Count(started.Drones.Length, "drone");
         var warmUp = WorkText.SayWarmUp(plan.WarmUp);
         var bound = plan.Scenarios.Any(scenario => scenario.Load.Any(stage => stage is IterationsStage)) ? "at most " : "";
-        var length = plan.Iterations is null ? $"{bound}{Figures.Clock(plan.Duration)} of load" : WorkText.SayLength(plan);
+        var length = plan.Iterations is null ? $"{bound}{Figures.Clock(plan.ExpectedDuration)} of load" : WorkText.SayLength(plan);
         yield return Column.Fit($" run {started.RunId} · {drones} · {length}{warmUp}", Column.LineWidth);
         yield return "";
     }

@@ -50,7 +50,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
     private Table ListThresholds(bool passed)
     {
         var table = RunTables.Thresholds(report with { Thresholds = report.Thresholds.RemoveAll(threshold => threshold.Passed != passed) });
-        return passed && table.Rows.Length < report.Thresholds.Length
+        return passed && report.Thresholds.Any(threshold => !threshold.Passed)
             ? table with { Columns = [table.Columns[0] with { Name = "thresholds that passed" }, .. table.Columns[1..]] }
             : table;
     }
@@ -61,7 +61,11 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         var share = totals.Failed == 0 ? "" : $" ({Figures.Percent((double)totals.Failed / totals.Finished)})";
         var warmUp = WorkText.SayWarmUp(report.WarmUp);
         _lines.Add("");
-        WriteWrapped($"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate)} · {Figures.Count(totals.Failed)} failed{share} · {Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Places, "drone")}", Same);
+        WriteWrapped(
+            $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate, report.RateUnit)} · "
+            + $"{Figures.Count(totals.Failed)} failed{share} · "
+            + $"{Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Places, "drone")}",
+            Same);
         WriteWrapped(string.Join(" · ", WorkText.ListUncounted(totals)), ink.Doubtful);
         WriteWrapped(RequestText.Totals(report) ?? "", Same);
     }

@@ -122,7 +122,7 @@ internal static class JUnitFile
         },
         Type = "threshold",
         Message = threshold.Reason ?? "The threshold failed.",
-        Lines = [Details(threshold)],
+        Lines = [.. threshold.Rows.Select(Details)],
     };
 
     private static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("0.###", Plain);

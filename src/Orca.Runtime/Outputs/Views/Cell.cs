@@ -30,7 +30,7 @@ internal sealed record Cell(string Text, Tone Tone = Tone.Plain)
     /// <summary>A count that should be 0.</summary>
     public static Cell Failures(long count) => Count(count) with { Tone = count == 0 ? Tone.Faint : Tone.Bad };
 
-    public static Cell Rate(double perSecond) => Figure(Figures.Rate(perSecond), perSecond);
+    public static Cell Rate(double perSecond, string? unit = null) => Figure(Figures.Rate(perSecond, unit), perSecond);
 
     public static Cell Bytes(long bytes) => Figure(Figures.Bytes(bytes), bytes);
 

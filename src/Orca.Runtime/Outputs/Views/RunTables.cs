@@ -40,7 +40,8 @@ internal static class RunTables
     /// <summary>The thresholds, the failed ones first. The console ends with them, and <c>summary.md</c> begins with them.</summary>
     public static Table Thresholds(RunReport report)
     {
-        var table = Table.Of("Thresholds", report.Thresholds.OrderBy(threshold => threshold.Passed),
+        var table =
+            Table.Of("Thresholds", report.Thresholds.SelectMany(threshold => threshold.Rows).OrderBy(threshold => threshold.Passed),
         [
             new("thresholds", threshold => threshold.Text) { Width = 52 },
             new("value", threshold => Cell.Figure(Figures.Value(threshold), threshold.Value)) { Width = 9 },

@@ -42,7 +42,7 @@ internal static class WorkTables
             new("count", row => Cell.Count(row.Count)) { Width = 11 },
             new("failed", row => Cell.Failures(row.Failed), Priority.High) { Width = 9 },
             new("failed %", row => Cell.Share(row.Failed, row.Count) with { Tone = Cell.Failures(row.Failed).Tone }, Priority.PageOnly),
-            new("rate", row => Cell.Rate(row.Rate), Priority.Low) { Width = 11 },
+            new("rate", row => Cell.Rate(row.Rate, report.RateUnit), Priority.Low) { Width = 11 },
             new("p50 – p95 – p99", row => row.Times is null ? null : new("") { Html = plot.Draw(row.Times) }, Priority.PageOnly),
             Time("min", 0, times => times.Min, Priority.PageOnly),
             Time("mean", 0, times => times.Mean, Priority.PageOnly),

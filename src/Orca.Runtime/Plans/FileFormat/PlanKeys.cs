@@ -34,14 +34,18 @@ internal static class PlanKeys
         .Add("limits", Section(Limits, ValidityLimits.Default), x => x.Limits, (x, value) => x with { Limits = value })
         .AddNames("http")
         .Add("traces", Section(Traces, new()), x => x.Traces, (x, value) => x with { Traces = value })
-        .AddNames("locations", "queues");
+        .AddNames("locations", "queues", "workload", "targetMetrics");
 
     public static KeyList<Scenario> Scenario { get; } = new KeyList<Scenario>()
-        .AddNames("test", "load")
-        .Add("maxUsers", Int(1, PlanLimits.MaxRateUsers), x => x.MaxUsers, (x, value) => x with { MaxUsers = value })
-        .Add("startAfter", Time(), x => x.StartAfter, (x, value) => x with { StartAfter = value })
+        .AddNames("test", "load", "weight")
+        .Add("maxUsers", Int(1, PlanLimits.MaxRateUsers), x => GetMaxUsers(x), (x, value) => x with { MaxUsers = value })
+        .Add("startAfter", StartReader.Value, x => x.Share is null ? StartReader.Get(x) : null, StartReader.Set)
         .Add("pace", Time(), x => x.Pace == TimeSpan.Zero ? null : x.Pace, (x, value) => x with { Pace = value })
         .AddNames("connections", "http", "parameters");
+
+    public static KeyList<Scenario> Workload { get; } = new KeyList<Scenario>()
+        .AddNames("load")
+        .Add("startAfter", StartReader.Value, StartReader.Get, StartReader.Set);
 
     public static KeyList<HttpAuth> Auth { get; } = new KeyList<HttpAuth>(new(AuthScheme.None))
         .Add("scheme", Word<AuthScheme>(), x => x.Scheme, (x, value) => x with { Scheme = value }, isAlwaysWritten: true)
@@ -90,15 +94,19 @@ internal static class PlanKeys
     // The keys of these objects only have a meaning together.
     public static ImmutableArray<string> Quorum { get; } = ["min", "max", "wait"];
 
-    public static ImmutableArray<string> UsersStage { get; } = ["users", "to", "for", "iterationsPerUser"];
+    public static ImmutableArray<string> UsersStage { get; } = ["users", "to", "for", "iterationsPerUser", "name"];
 
-    public static ImmutableArray<string> RateStage { get; } = ["rate", "to", "for", "iterations", "arrivals", "users"];
+    public static ImmutableArray<string> RateStage { get; } = ["rate", "to", "for", "iterations", "arrivals", "users", "name"];
 
-    public static ImmutableArray<string> IterationsStage { get; } = ["iterations", "users", "for"];
+    public static ImmutableArray<string> IterationsStage { get; } = ["iterations", "users", "for", "name"];
 
-    public static ImmutableArray<string> PauseStage { get; } = ["pause"];
+    public static ImmutableArray<string> PauseStage { get; } = ["pause", "name"];
 
     public static ImmutableArray<string> Threshold { get; } = ["expect", "that", "after", "abort"];
 
     public static ImmutableArray<string> Secret { get; } = ["secret"];
+
+    // In a workload, the default must follow a later change of the total.
+    private static int? GetMaxUsers(Scenario scenario) =>
+        scenario.Share is not null && scenario.MaxUsers == ScenarioReader.DefaultMaxUsers(scenario.Load) ? null : scenario.MaxUsers;
 }

@@ -22,7 +22,7 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
 
         root.RejectUnknownKeys(PlanKeys.Root.Names);
         var package = Package();
-        var scenarios = Scenarios();
+        var (scenarios, workload) = Scenarios();
         var (name, target, quorum, locations) = (root.Text("name"), Target(), Quorum(), LocationReader.Read(root));
         var plan = PlanKeys.Root.Read(root, new RunPlan
         {
@@ -33,21 +33,29 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
             Locations = locations,
             Queues = QueueReader.Read(root),
             Scenarios = scenarios,
+            Workload = workload,
+            TargetMetrics = TargetMetricReader.Read(root),
             Thresholds = Thresholds(),
             Parameters = ParameterReader.Read(root),
             Tags = Tags(),
         });
 
+        plan = StartReader.Arrange(plan, root);
         var warmUp = plan.WarmUp;
-        if (!_problems.Any && warmUp > TimeSpan.Zero && warmUp >= plan.Duration)
+        if (!_problems.Any && plan.Scenarios.RemoveAll(one => one.IsChore) is [_, ..] loads
+            && loads.All(one => one.WarmUpEnd(warmUp) >= one.End))
         {
-            _problems.Add("warmUp", root.Node.Find("warmUp")?.Source, $"The warm-up of {DurationText.Format(warmUp)} covers the whole load of {DurationText.Format(plan.Duration)}, so nothing would be measured", "Shorten the warm-up, or lengthen the load.");
+            var length = loads.Max(scenario => scenario.End - (scenario.Follows is null ? TimeSpan.Zero : scenario.StartAfter));
+            _problems.Add("warmUp", root.Node.Find("warmUp")?.Source,
+                $"The warm-up of {DurationText.Format(warmUp)} covers the whole load of {DurationText.Format(length)}, "
+                + "so nothing would be measured",
+                "Shorten the warm-up, or lengthen the load.");
         }
 
         foreach (var (threshold, path, source) in _problems.Any ? [] : _thresholds)
         {
             var fault = ThresholdStages.FindFault(threshold, plan) ?? ThresholdLocations.FindFault(threshold, plan);
-            if ((fault ?? QueueReader.FindFault(threshold, plan)) is var (what, advice))
+            if ((fault ?? QueueReader.FindFault(threshold, plan) ?? TargetMetricReader.FindFault(threshold, plan)) is var (what, advice))
             {
                 _problems.Add(path, source, what, advice);
             }
@@ -142,29 +150,29 @@ internal sealed class PlanReader(PlanSection root, PlanReadOptions options)
         return new Quorum(min ?? 1, max ?? 1, section.Time("wait", TimeSpan.Zero, MaxDuration) ?? TimeSpan.Zero);
     }
 
-    private ImmutableArray<Scenario> Scenarios()
+    private (ImmutableArray<Scenario> All, Scenario? Workload) Scenarios()
     {
         if (!root.Has("scenarios"))
         {
             root.AddMissing("scenarios", "Write at least one: \"scenarios\": { \"browse\": { \"load\": [ { \"users\": 20, \"for\": \"1m\" } ] } }.");
-            return [];
+            return ([], null);
         }
 
         if (root.Section("scenarios") is not { } section)
         {
-            return [];
+            return ([], null);
         }
 
         var count = section.Node.Members.Count;
         if (count is 0 or > PlanLimits.MaxScenarios)
         {
             _problems.Add(section.Path, section.Node.Source, $"The plan has {count} scenarios", $"Write 1 to {PlanLimits.MaxScenarios}.");
-            return [];
+            return ([], null);
         }
 
-        var http = HttpReader.Read(root, new());
-        var scenarios = section.Node.Members.Select(member => ScenarioReader.Read(member.Key, member.Value, section, http));
-        return [.. scenarios.ToList().OfType<Scenario>()];
+        var (http, workload) = (HttpReader.Read(root, new()), new WorkloadReader(root, section));
+        var scenarios = section.Node.Members.Select(member => ScenarioReader.Read(member.Key, member.Value, section, http, workload));
+        return ([.. scenarios.ToList().OfType<Scenario>()], workload.Total);
     }
 
     private ImmutableArray<Threshold> Thresholds()

@@ -31,6 +31,9 @@ internal sealed class PlanSection(PlanNode node, string path, PlanProblems probl
 
     public void AddMissing(string key, string advice) => Problems.Add(PathOf(key), Node.Source, $"'{key}' is missing", advice);
 
+    /// <summary>Adds a problem with the value of a key.</summary>
+    public void Reject(string key, string what, string advice) => Problems.Add(PathOf(key), Node.Find(key)?.Source, what, advice);
+
     public string? Text(string key, int maxLength = PlanLimits.MaxNameLength) =>
         Node.Find(key) is { } value ? ParseText(value, PathOf(key), maxLength) : null;
 

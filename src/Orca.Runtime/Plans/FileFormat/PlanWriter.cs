@@ -33,14 +33,16 @@ internal static class PlanWriter
         // Written once for the plan, so that an override of the plan's settings applies to its scenarios.
         var http = plan.Scenarios.IsEmpty ? new() : plan.Scenarios.Select(scenario => scenario.Http).Aggregate(Common);
         json["http"] = Http(http);
+        Set(json, "workload", plan.Workload is { } total ? PlanKeys.Workload.Write(total, new() { ["load"] = Load(total.Load) }) : null);
         json["scenarios"] = new JsonObject(plan.Scenarios.Select(scenario => KeyValuePair.Create(scenario.Name, (JsonNode?)Scenario(scenario, http))));
         if (plan.Thresholds.Length > 0)
         {
             json["thresholds"] = new JsonArray([.. plan.Thresholds.Select(threshold => Threshold(threshold.Text, threshold.After, threshold.Abort))]);
         }
 
+        Set(json, "targetMetrics", Texts(plan.TargetMetrics));
         Set(json, "parameters", Parameters(plan.Parameters));
-        Set(json, "tags", plan.Tags.Count == 0 ? null : new JsonObject(plan.Tags.Select(tag => KeyValuePair.Create(tag.Key, (JsonNode?)tag.Value))));
+        Set(json, "tags", Texts(plan.Tags));
         return PlanKeys.Root.Write(plan, json);
     }
 
@@ -80,7 +82,10 @@ internal static class PlanWriter
 
     private static JsonObject Scenario(Scenario scenario, HttpSettings http)
     {
-        var json = PlanKeys.Scenario.Write(scenario, new() { ["test"] = scenario.Test, ["load"] = Load(scenario.Load) });
+        JsonObject json = new() { ["test"] = scenario.Test };
+        Set(json, "load", scenario.Weight is null ? Load(scenario.Load) : null);
+        Set(json, "weight", scenario.Weight is { } weight ? Shorten(weight) : null);
+        PlanKeys.Scenario.Write(scenario, json);
         Set(json, "http", scenario.Http == http ? null : Http(scenario.Http));
         Set(json, "parameters", Parameters(scenario.Parameters));
         return json;
@@ -89,6 +94,7 @@ internal static class PlanWriter
     private static JsonObject Stage(LoadStage stage)
     {
         var json = new JsonObject();
+        Set(json, "name", stage.Name);
         switch (stage)
         {
             case UsersStage users:
@@ -96,8 +102,8 @@ internal static class PlanWriter
                 Set(json, "to", users.To == users.From ? null : users.To);
                 break;
             case RateStage rate:
-                json["rate"] = Rate(rate.From);
-                Set(json, "to", rate.To == rate.From ? null : Rate(rate.To));
+                json["rate"] = rate.Unreadable ?? Rate(rate.From, rate.Unit);
+                Set(json, "to", rate.To == rate.From ? null : Rate(rate.To, rate.Unit));
                 Set(json, "arrivals", rate.Arrivals == ArrivalPattern.Uniform ? null : PlanValue.Word<ArrivalPattern>().Write(rate.Arrivals));
                 Set(json, "users", rate.Users);
                 break;
@@ -125,9 +131,14 @@ internal static class PlanWriter
         ? null
         : new JsonObject(parameters.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)Parameter(pair.Value))));
 
+    private static JsonObject? Texts(IReadOnlyDictionary<string, string> texts) =>
+        texts.Count == 0 ? null : new(texts.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)pair.Value)));
+
+    private static JsonNode Rate(decimal rate, string? unit) => unit is null ? Shorten(rate) : RateUnit.Write(rate, unit);
+
     // Removes trailing zeros after the decimal point, which a decimal keeps.
-    private static decimal Rate(decimal rate) =>
-        decimal.Parse(rate.ToString("0.############################", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
+    private static decimal Shorten(decimal number) =>
+        decimal.Parse(number.ToString("0.############################", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
 
     private static void Set(JsonObject json, string key, JsonNode? value)
     {

@@ -12,7 +12,7 @@ internal static class ScenarioReader
     private static readonly ImmutableArray<string> AllStageKeys =
         [.. PlanKeys.UsersStage.Union(PlanKeys.RateStage).Union(PlanKeys.IterationsStage).Union(PlanKeys.PauseStage)];
 
-    public static Scenario? Read(string name, PlanNode node, PlanSection scenarios, HttpSettings http)
+    public static Scenario? Read(string name, PlanNode node, PlanSection scenarios, HttpSettings http, WorkloadReader workload)
     {
         var problems = scenarios.Problems;
         var path = scenarios.PathOf(name);
@@ -31,9 +31,9 @@ internal static class ScenarioReader
         }
 
         section.RejectUnknownKeys(PlanKeys.Scenario.Names);
-        var load = Load(section);
-        var test = section.Text("test") ?? name;
-        var scenario = PlanKeys.Scenario.Read(section, new() { Name = name, Test = test, Load = load, MaxUsers = DefaultMaxUsers(load) }) with
+        var load = workload.HasShare(name) ? [] : Load(section);
+        var scenario = new Scenario { Name = name, Test = section.Text("test") ?? name, Load = load, MaxUsers = DefaultMaxUsers(load) };
+        scenario = PlanKeys.Scenario.Read(section, workload.HasShare(name) ? workload.Divide(scenario, section) : scenario) with
         {
             // The key 'connections' is older than 'http'.
             Http = HttpReader.Read(section, http with { Connections = section.Word<ConnectionMode>("connections") ?? http.Connections }),
@@ -41,7 +41,8 @@ internal static class ScenarioReader
         };
 
         // A pace belongs to the load that it was written for.
-        if (!CanHavePace(scenario) && section.Node.Find("pace")?.Source.Order < section.Node.Find("load")?.Source.Order)
+        var ofLoad = workload.HasShare(name) ? workload.Source : section.Node.Find("load")?.Source;
+        if (!CanHavePace(scenario) && section.Node.Find("pace")?.Source.Order < ofLoad?.Order)
         {
             scenario = scenario with { Pace = TimeSpan.Zero };
         }
@@ -92,7 +93,7 @@ internal static class ScenarioReader
         }
     }
 
-    private static ImmutableArray<LoadStage> Load(PlanSection section)
+    public static ImmutableArray<LoadStage> Load(PlanSection section)
     {
         if (!section.Has("load"))
         {
@@ -106,8 +107,25 @@ internal static class ScenarioReader
             section.Problems.Add(section.PathOf("load"), empty.Source, "The load has no stages", "Write at least one: { \"users\": 20, \"for\": \"1m\" }.");
         }
 
-        var stages = items.Select(item => section.ParseSection(item.Node, item.Path)).OfType<PlanSection>().Select(Stage);
+        HashSet<string> names = [];
+        var stages = items.Select(item => section.ParseSection(item.Node, item.Path)).OfType<PlanSection>()
+            .Select(one => Stage(one) is { } stage ? stage with { Name = ReadName(one, names) } : null);
         return [.. stages.ToList().OfType<LoadStage>()];
+    }
+
+    private static string? ReadName(PlanSection stage, HashSet<string> earlier)
+    {
+        var name = stage.Text("name");
+        if (name is not null && !NameRules.IsStage(name))
+        {
+            stage.Reject("name", $"'{Redaction.ForDisplay(name)}' isn't a valid name for a stage", NameRules.StageAdvice);
+        }
+        else if (name is not null && !earlier.Add(name))
+        {
+            stage.Reject("name", $"Two stages have the name '{name}'", "Give each its own.");
+        }
+
+        return name;
     }
 
     private static LoadStage? Stage(PlanSection stage)
@@ -167,7 +185,10 @@ internal static class ScenarioReader
         var to = stage.Rate("to") ?? from;
         var users = stage.Int("users", 0, PlanLimits.MaxRateUsers);
         var arrivals = stage.Word<ArrivalPattern>("arrivals") ?? ArrivalPattern.Uniform;
-        var rate = from is null || to is null ? null : new RateStage(from.Value, to.Value, default) { Arrivals = arrivals, Users = users };
+        var unit = RateUnit.Of(stage.Node.Find("to")?.Text ?? "") ?? RateUnit.Of(stage.Node.Find("rate")!.Text);
+        RateStage? rate = from is null || to is null
+            ? null
+            : new(from.Value, to.Value, default) { Arrivals = arrivals, Users = users, Unit = unit };
         if (stage.Has("iterations"))
         {
             return stage.Long("iterations", 1, PlanLimits.MaxIterations) is { } iterations && rate is not null

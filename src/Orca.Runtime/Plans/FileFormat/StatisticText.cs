@@ -12,13 +12,15 @@ internal static partial class StatisticText
     private const string FailedPrefix = "failed.";
     private const string ChecksPrefix = "checks.";
     private const string MetricPrefix = "metric.";
+    private const string TargetPrefix = "target.";
 
     public static readonly string[] Known =
         ["p50", "p90", "p95", "p99", "p99.9", "mean", "min", "max", "service.p99", "active.p99", "ok.p99", "failed.p99", "rate", "count",
             "errors", "http.errors", "http.p95", "http.ok.p95", "http.firstByte.p95", "http.count", "http.rate",
             "dropped", "stuck", "checks", "checks.<name>", "metric.<name>.<statistic>", "messages.sent",
             "messages.received", "messages.sent.rate", "messages.received.rate", "first.p95", "gap.p99", "streams.errors",
-            "delivery.<channel>.<statistic>", .. Enum.GetValues<WorkKind>().Select(kind => $"target.{CountLimits.NameOf(kind)}")];
+            "delivery.<channel>.<statistic>", "target.cpu.mean", "target.memory.max", "target.<name>.<statistic>",
+            .. Enum.GetValues<WorkKind>().Select(kind => $"target.{CountLimits.NameOf(kind)}")];
 
     public static bool IsTime(Statistic statistic) =>
         statistic.Kind is StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max;
@@ -33,10 +35,10 @@ internal static partial class StatisticText
     public static bool IsRate(Statistic statistic) =>
         statistic is { Kind: StatisticKind.Rate } or { Kind: StatisticKind.Metric, MetricStatistic: "rate" };
 
-    /// <summary>Returns whether drones measure the statistic for each stage.</summary>
+    /// <summary>Returns whether Orca has the statistic for each stage.</summary>
     public static bool IsOfStages(Statistic statistic) => statistic is { Of: null, Ok: null, OfService: false }
         and not { OfRequests: not null, Kind: StatisticKind.Rate }
-        && (IsTime(statistic)
+        && (IsTime(statistic) || statistic.IsOfTarget
             || statistic.Kind is StatisticKind.Rate or StatisticKind.Count or StatisticKind.Errors or StatisticKind.HttpErrors);
 
     /// <summary>Describes the values that the statistic can be compared with.</summary>
@@ -45,6 +47,7 @@ internal static partial class StatisticText
         : statistic.Kind == StatisticKind.Stuck ? "a share of at most 100%, such as 5%"
         : IsShare(statistic) ? "a share of at most 100%, such as 0.5%, or a count"
         : CountLimits.IsSize(statistic.Work) ? "a size, such as 80kB or 1.5MB"
+        : statistic.IsOfTarget ? "a number, a share such as 80%, or a size such as 500MB"
         : IsRate(statistic) ? "a rate, such as 150/s"
         : CanBeTime(statistic) ? "a number without a unit, or a time such as 500ms"
         : "a number without a unit";
@@ -74,6 +77,12 @@ internal static partial class StatisticText
             return RejectForStep(Named(StatisticKind.Metric, text[MetricPrefix.Length..match.Index], UsualSpelling(match.Value[1..])), forStep, ref error);
         }
 
+        if (text.StartsWith(TargetPrefix, StringComparison.OrdinalIgnoreCase)
+            && CountLimits.Find(text[TargetPrefix.Length..].ToLowerInvariant()) is null)
+        {
+            return OfTarget(text, forStep, ref error);
+        }
+
         if (text.Split('.', 3) is [var group, var channel, var last] && group.Equals("delivery", StringComparison.OrdinalIgnoreCase))
         {
             error = forStep
@@ -101,6 +110,22 @@ internal static partial class StatisticText
         }
 
         return plain with { OfService = time == ServicePrefix, OfActive = time == ActivePrefix, Ok = ok };
+    }
+
+    private static Statistic? OfTarget(string text, bool forStep, ref (string What, string? Advice) error)
+    {
+        if (MetricStatistic().Match(text, TargetPrefix.Length) is not { Success: true } match)
+        {
+            return null;
+        }
+
+        var figure = UsualSpelling(match.Value[1..]);
+        error = forStep
+            ? ("the target's metrics belong to no step", "Remove the step.")
+            : (error.What, "Write target.<name>.<statistic>, with mean, min, max, last, or a percentile such as p95.");
+        return forStep || figure is "count" or "sum" or "rate"
+            ? null
+            : Named(StatisticKind.TargetMetric, text[TargetPrefix.Length..match.Index], figure);
     }
 
     private static Statistic? OfGroup(string[] words) => words switch

@@ -5,10 +5,11 @@ using System.Text.RegularExpressions;
 namespace Orca.Plans.FileFormat;
 
 /// <summary>
-/// Reads thresholds: <c>&lt;scenario&gt;[/&lt;step&gt;] &lt;statistic&gt; &lt;op&gt; &lt;value&gt; [during stage &lt;n&gt;]</c>.
+/// Reads thresholds: <c>&lt;scenario&gt;[/&lt;step&gt;] &lt;statistic&gt; &lt;op&gt; &lt;value&gt; [during &lt;stage&gt;]</c>.
 /// </summary>
 /// <remarks>
-/// <c>in &lt;location&gt;</c> can stand before or after the stage.
+/// A stage is a name, or <c>stage</c> and a number. <c>in &lt;location&gt;</c> can stand before or after it.
+/// <c>*</c> stands for each scenario, or for each step and endpoint.
 /// Put a name in single quotes if it contains spaces or comparison operators. Double a quote inside the name:
 /// <c>checkout/'add to cart' p99 &lt; 1s</c>, <c>checkout checks.'has title' &gt; 99%</c>.
 /// </remarks>
@@ -16,7 +17,9 @@ internal sealed partial class ThresholdText
 {
     private const string Advice = "Write <scenario>[/<step>] <statistic> <op> <value>, such as: checkout p99 < 250ms.";
 
-    private const string StageExample = "checkout p95 < 300ms during stage 2";
+    private const string StageExample = "checkout p95 < 300ms during stage 2, or during steady";
+
+    private const string Wildcard = "*";
 
     private const string CountSuffix = ".count";
 
@@ -75,6 +78,21 @@ internal sealed partial class ThresholdText
         return parser.Read() is null ? null : parser._written.Place + parser._written.Statistic + parser._written.Scope;
     }
 
+    /// <summary>Returns the threshold that a wildcard is for one of its matches.</summary>
+    public static Threshold ForMatch(Threshold wildcard, string scenario, string? step)
+    {
+        var isPlain = step is null || !step.Any(c => char.IsWhiteSpace(c) || c is '<' or '>' or '=' or '!' or '\'' or '*');
+        var place = step is null ? scenario : $"{scenario}/{(isPlain ? step : $"'{step.Replace("'", "''", StringComparison.Ordinal)}'")}";
+        return wildcard with
+        {
+            Text = $"{place} {wildcard.Condition}",
+            Scenario = scenario,
+            Step = step,
+            IsOfEachScenario = false,
+            IsOfEachStep = false,
+        };
+    }
+
     /// <summary>Removes the quotes from a name.</summary>
     public static string Unquote(string raw)
     {
@@ -109,6 +127,7 @@ internal sealed partial class ThresholdText
         // Orca's own messages put quotes around a scenario, and around a scenario with its step.
         var names = Unquote(written).Split('/', 2);
         var (scenario, step) = names is [[_, ..], [_, ..]] ? (names[0], names[1]) : (Unquote(written), null);
+        var (isOfEachScenario, isOfEachStep) = (scenario == Wildcard, step == Wildcard);
         if (step is null && _at < _text.Length && _text[_at] == '/')
         {
             _at++;
@@ -122,11 +141,11 @@ internal sealed partial class ThresholdText
                 return null;
             }
 
-            step = Unquote(raw);
+            (step, isOfEachStep) = (Unquote(raw), raw == Wildcard);
         }
 
         var column = SkipBlanks();
-        var place = _text[..column].TrimStart();
+        var (place, condition) = (_text[..column].TrimStart(), isOfEachScenario || isOfEachStep ? _text[column..].TrimEnd() : null);
         if (Token("a statistic, such as p99 or errors", endsAtSlash: false) is not { } word)
         {
             return null;
@@ -171,7 +190,8 @@ internal sealed partial class ThresholdText
         }
 
         var isMetricTime = StatisticText.CanBeTime(statistic) && !isNumber;
-        if ((CountLimits.IsSize(statistic.Work) ? Size(limit) : Value(statistic, limit, isMetricTime)) is not { } value)
+        var isSize = statistic.IsOfTarget && !isNumber && !limit.EndsWith('%');
+        if ((isSize || CountLimits.IsSize(statistic.Work) ? Size(limit) : Value(statistic, limit, isMetricTime)) is not { } value)
         {
             return Fail(column, $"expected {StatisticText.DescribeValue(statistic)}, found {Rest()}");
         }
@@ -182,7 +202,7 @@ internal sealed partial class ThresholdText
             statistic = StatisticText.Parse(word[..^CountSuffix.Length], forStep: false, out _) ?? statistic;
         }
 
-        var stage = during.Success ? ReadStage(during, step, statistic) : null;
+        var (stage, stageName) = during.Success ? ReadStage(during, statistic) : default;
         if (_problem is not null)
         {
             return null;
@@ -192,29 +212,33 @@ internal sealed partial class ThresholdText
         return new Threshold
         {
             Text = _text,
-            Scenario = scenario,
+            Scenario = isOfEachScenario ? ScenarioReader.AllScenarios : scenario,
             Step = step,
+            IsOfEachScenario = isOfEachScenario && !statistic.IsOfTarget,
+            IsOfEachStep = isOfEachStep,
+            Condition = condition,
             Stage = stage,
+            StageName = stageName,
             Location = location,
             Statistic = statistic,
             Operator = comparison,
             Value = value.Amount,
             InPercent = value.InPercent,
             IsMetricTime = isMetricTime,
+            IsSize = isSize,
+            RateUnit = Plans.RateUnit.Of(limit),
         };
     }
 
-    private int? ReadStage(Match during, string? step, Statistic statistic)
+    private (int? Number, string? Name) ReadStage(Match during, Statistic statistic)
     {
-        if (!int.TryParse(during.Groups["number"].ValueSpan, CultureInfo.InvariantCulture, out var number) || number < 1)
+        var name = Unquote(during.Groups["name"].Value);
+        var isNumber = int.TryParse(during.Groups["number"].ValueSpan, CultureInfo.InvariantCulture, out var number) && number >= 1;
+        if (!isNumber && !NameRules.IsStage(name))
         {
             _at = during.Index;
-            Fail(SkipBlanks(), $"expected 'during stage' and a number from 1, found {Rest()}", $"Write it like this: {StageExample}.");
-        }
-        else if (step is not null)
-        {
-            Fail(during.Index + 1, "a stage has metrics for whole iterations, not for steps or endpoints",
-                "Remove the step, or the stage.");
+            Fail(SkipBlanks(), $"expected 'during stage' and a number from 1, or a stage's name, found {Rest()}",
+                $"Write it like this: {StageExample}.");
         }
         else if (!StatisticText.IsOfStages(statistic))
         {
@@ -222,7 +246,7 @@ internal sealed partial class ThresholdText
                 "Use a percentile, mean, min, or max, also after 'active.' or 'http.', or rate, count, errors, or http.errors.");
         }
 
-        return number;
+        return isNumber ? (number, null) : (null, name);
     }
 
     private bool StartsWithStatistic()
@@ -290,6 +314,12 @@ internal sealed partial class ThresholdText
         }
 
         var inPercent = text.EndsWith('%');
+        if (statistic.IsOfTarget)
+        {
+            var isRead = ValueText.TryParse(inPercent ? text[..^1] : text, out decimal level, out _) && Math.Abs(level) < 1e24m;
+            return isRead ? ((double)(inPercent ? level / 100 : level), inPercent) : null;
+        }
+
         if (!ValueText.TryParse(inPercent ? text[..^1] : text, out decimal amount, out _) || (amount < 0 && statistic.Kind != StatisticKind.Metric))
         {
             return null;
@@ -344,7 +374,7 @@ internal sealed partial class ThresholdText
 
     // The second form is any other try to name a stage, which has no number, and so gets the right advice.
     [GeneratedRegex(
-        @"\s(during\s+stage\s+(?<number>[0-9]+)\s*\z|(during|((in|at|on|of|for)\s+)?stage).*)",
+        @"\s(during\s+(stage\s+(?<number>[0-9]+)|(stage\s+)?(?<name>\S+))\s*\z|(during|((in|at|on|of|for)\s+)?stage).*)",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex StageWords();
 }

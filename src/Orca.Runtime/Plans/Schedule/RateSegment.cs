@@ -17,7 +17,7 @@ internal sealed class RateSegment
 
     /// <param name="stage">The stage.</param>
     /// <param name="start">The run time of its start, in ticks.</param>
-    /// <param name="before">The integral at its start.</param>
+    /// <param name="before">The integral at its start, which is above minus one arrival.</param>
     /// <param name="units">What it adds to the integral, if that corrects the rounding of its rate.</param>
     public RateSegment(RateStage stage, long start, Int128 before, Int128? units = null)
     {
@@ -64,7 +64,7 @@ internal sealed class RateSegment
 
     /// <summary>Gets the integral in whole arrivals, rounded down, <paramref name="ticks"/> after this segment's start. Includes earlier segments.</summary>
     public long ArrivalsReached(long ticks) =>
-        (long)(((Before * Duration) + Scaled(ticks)) / ((Int128)Duration * UnitsPerArrival));
+        (long)((((Before + UnitsPerArrival) * Duration) + Scaled(ticks)) / ((Int128)Duration * UnitsPerArrival)) - 1;
 
     /// <summary>Gets the integral in whole units, rounded down, <paramref name="ticks"/> after this segment's start. Includes earlier segments.</summary>
     public Int128 UnitsReached(long ticks) => Before + (Scaled(ticks) / Duration);

@@ -7,6 +7,7 @@ namespace Orca.Plans.Schedule;
 /// Uniform and Poisson stages have separate integrals, which continue across other stages. Arrivals of both kinds share one numbering, in order of time.
 /// Uniform arrival j belongs to the stage in which the uniform integral passes j, and is due at its first tick at which that reaches j.
 /// So a stage with a whole number of arrivals gets exactly that number, whatever fraction the stages before it have left.
+/// In a workload, the uniform integral begins below 0 by <see cref="WorkloadShare.Phase"/>.
 /// Stages with a rate of 0 have no arrivals and are left out.
 /// </remarks>
 internal sealed class RateTimeline
@@ -17,7 +18,8 @@ internal sealed class RateTimeline
     {
         var segments = ImmutableArray.CreateBuilder<RateSegment>();
         var start = scenario.StartAfter.Ticks;
-        var (uniform, poisson, rounding) = (Int128.Zero, Int128.Zero, 0L);
+        var phase = (long)((scenario.Share?.Phase ?? 0) * RateSegment.UnitsPerArrival);
+        var (uniform, poisson, rounding) = ((Int128)(-phase), Int128.Zero, 0L);
         foreach (var stage in scenario.Load)
         {
             if (stage is RateStage { Duration.Ticks: > 0 } rate && (rate.From > 0 || rate.To > 0))
@@ -28,7 +30,8 @@ internal sealed class RateTimeline
                 {
                     // 40/min are 0.666667/s. They must still make two arrivals in 3 s, in one stage or in several.
                     rounding += segment.Rounding;
-                    var units = FindWhole(segment.After - uniform, segment.Rounding) ?? FindWhole(segment.After, rounding) - uniform;
+                    var units = FindWhole(segment.After - uniform, segment.Rounding)
+                        ?? FindWhole(segment.After + phase, rounding) - phase - uniform;
                     segment = units > 0 ? new(rate, start, uniform, units) : segment;
                 }
 

@@ -86,8 +86,8 @@ internal sealed class ScenarioSchedule
     public ScenarioSchedule With(IEnumerable<LoadChange> changes)
     {
         var scenario = _planned.After(changes);
-        var known = scenario.Load.SequenceEqual(Scenario.Load) ? Stretches : [ScheduleStretch.Create(scenario, _seed)];
-        var byHand = changes.Where(change => change.IsByHand && change.AppliesTo(scenario.Name))
+        var known = scenario.HasTimesOf(Scenario) ? Stretches : [ScheduleStretch.Create(scenario, _seed)];
+        var byHand = changes.Where(change => change.IsByHand && change.AppliesTo(scenario))
             .Where(change => change.From >= TimeSpan.Zero && change.From < scenario.End).OrderBy(change => change.From);
         return new(_planned, scenario, _seed,
         [

@@ -30,7 +30,8 @@ internal sealed class ScheduleStretch(LoadChange? change, RateTimeline rates, Us
 
         // Otherwise, each stretch would repeat the same random gaps.
         seed ^= change.From.Ticks;
-        if (!ManualLoad.Parse(change.Load).TryGet(out var load, out _) || load.Text == ManualLoad.Planned)
+        var load = change.LoadOf(scenario);
+        if (load.Text == ManualLoad.Planned)
         {
             return new(change, new(scenario with { StartAfter = from, Load = [.. RatesFrom(scenario, from)] }, seed), new(scenario), scenario.MaxUsers);
         }

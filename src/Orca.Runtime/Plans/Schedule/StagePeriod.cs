@@ -16,13 +16,14 @@ internal sealed record StagePeriod(int Number, LoadStage[] Stages, TimeSpan From
     public static StagePeriod[] Of(Scenario scenario, TimeSpan warmUp)
     {
         List<StagePeriod> periods = [];
+        var measured = scenario.WarmUpEnd(warmUp);
         var (number, from) = (1, scenario.StartAfter);
         foreach (var stages in scenario.Load.Chunk(((scenario.Load.Length - 1) / MaxPeriods) + 1))
         {
             var to = from + TimeSpan.FromTicks(stages.Sum(stage => stage.Duration.Ticks));
-            if (to > warmUp)
+            if (to > measured)
             {
-                periods.Add(new(number, stages, from > warmUp ? from : warmUp, to));
+                periods.Add(new(number, stages, TimeSpan.Max(from, measured), to));
             }
 
             (number, from) = (number + stages.Length, to);

@@ -20,7 +20,7 @@ internal static class DriftPattern
     /// <summary>Returns the long periods in which no scenario's load changed, the longest first.</summary>
     private static IEnumerable<RunWindow> FindSteadyLoads(RunReport report, RunPlan plan)
     {
-        List<TimeSpan> borders = [report.WarmUp, report.RunTime, .. report.LoadChanges.Select(change => change.From)];
+        List<TimeSpan> borders = [report.WarmUpEnd, report.RunTime, .. report.LoadChanges.Select(change => change.From)];
         List<RunWindow> ramps = [];
         foreach (var scenario in plan.Scenarios)
         {
@@ -37,7 +37,7 @@ internal static class DriftPattern
             }
         }
 
-        borders = [.. borders.Where(at => at >= report.WarmUp && at <= report.RunTime).Order()];
+        borders = [.. borders.Where(at => at >= report.WarmUpEnd && at <= report.RunTime).Order()];
         return borders.Zip(borders.Skip(1), (from, to) => new RunWindow(from, to))
             .Where(window => window.To - window.From >= Shortest && !ramps.Exists(ramp => ramp.From < window.To && window.From < ramp.To))
             .OrderByDescending(window => window.To - window.From).Take(5);

@@ -19,7 +19,8 @@ internal sealed class ScenarioTimeline(RunReport report, int index)
     public List<Moment> Moments => field ??=
     [
         .. report.Intervals
-            .Where(interval => !interval.Correction && interval.From >= report.WarmUp && index < interval.Scenarios.Length)
+            .Where(interval => !interval.Correction && index < interval.Scenarios.Length)
+            .Where(interval => interval.From >= (Scenario.Period?.MeasuredFrom ?? report.WarmUp))
             .Select(interval => new Moment(interval, interval.Scenarios[index])),
     ];
 

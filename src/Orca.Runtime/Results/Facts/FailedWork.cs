@@ -31,7 +31,8 @@ internal sealed class FailedWork
         }
 
         _withoutExcusedLocations = _locations.Count == 0 || thresholds is not null ? null : () => new(
-            run.Outside(limit => limit is { CountsFailures: true, Step: null, Stage: null } && limit.IsAbout(Name)), scenario, limits[""]);
+            run.Outside(limit => limit is { CountsFailures: true, Step: null, IsOfStage: false } && limit.IsAbout(Name)), scenario,
+                limits[""]);
     }
 
     private FailedWork(RunOutcome run, int scenario, IEnumerable<(Threshold Planned, ThresholdResult Result)> limits)
@@ -39,16 +40,24 @@ internal sealed class FailedWork
         var (measured, warmUp) = (run.Totals.Measured[scenario], run.Totals.WarmUp[scenario]);
         var isOnlyWarmUp = Tally.OfIterations(measured).Of == 0 && !warmUp.IsEmpty && (run.EndedEarly || warmUp.Finished > 0);
         (Index, Name, Work) = (scenario, run.Plan.Scenarios[scenario].Name, isOnlyWarmUp ? warmUp : measured);
-        _limits = [.. limits.Where(limit => limit.Planned.Stage is null)];
-        foreach (var held in limits.Where(one => one is { Planned.Stage: not null, Result.Passed: true }).GroupBy(one => one.Planned.Stage))
+        _limits = [.. limits.Where(limit => !limit.Planned.IsOfStage)];
+        var ofStages = limits.Where(one => one is { Planned.IsOfStage: true, Result.Passed: true }).Select(one => one.Planned);
+        foreach (var held in ofStages.GroupBy(limit => limit.FindStage(run.Plan, run.Plan.Scenarios[scenario])))
         {
+            if (run.Judged.FindStage(held.First(), scenario)?.Measured is not { } stage)
+            {
+                continue;
+            }
+
             // Drones don't say why the iterations of a stage failed, so all other causes can have been in it.
-            var stage = run.Judged.FindStage(held.First().Planned)!.Measured;
             var others = Work.Errors.Where(error => !HttpMeasurement.IsOfRequest(error.Key)).Sum(error => error.Value.Count);
-            _iterationsInStages += held.Any(limit => limit.Planned.CountsFailures)
-                ? stage.Failed
-                : Math.Clamp(stage.Failed - others, 0, stage.FailedRequests);
-            _requestsInStages += held.Any(limit => !limit.Planned.CountsFailures) ? stage.FailedRequests : 0;
+            var requests = Math.Max(
+                Count(held.Where(limit => !limit.CountsFailures), stage.FailedRequests, stage, part => part.FailedRequests),
+                held.Where(limit => limit is { CountsFailures: true, Step: not null }).Select(limit => limit.Step!).Distinct()
+                    .Sum(name => stage.Endpoints.GetValueOrDefault(name)?.Failed ?? 0));
+            var failed = Count(held.Where(limit => limit.CountsFailures), stage.Failed, stage, part => part.Failed);
+            _iterationsInStages += Math.Max(failed, Math.Clamp(stage.Failed - others, 0, requests));
+            _requestsInStages += requests;
         }
     }
 
@@ -165,10 +174,19 @@ internal sealed class FailedWork
 
     /// <summary>Returns the limits on a scenario's failures by their location, which is empty for those of the whole run.</summary>
     private static ILookup<string, (Threshold Planned, ThresholdResult Result)> FindLimits(
-        RunOutcome run, int scenario, IEnumerable<(Threshold Planned, ThresholdResult Result)> all) => all
+        RunOutcome run, int scenario, IEnumerable<(Threshold Planned, ThresholdResult Result)> all) => RunOutcome.WithMatches(all)
         .Where(limit => limit.Planned.IsAbout(run.Plan.Scenarios[scenario].Name))
         .Where(limit => limit.Planned.CountsFailures || limit.Planned.Statistic.Kind == StatisticKind.HttpErrors)
         .ToLookup(limit => limit.Planned.Location ?? "");
+
+    /// <summary>Counts the failures of a stage that some thresholds are about. A step's are often its endpoint's too.</summary>
+    private static long Count(IEnumerable<Threshold> limits, long all, StageMeasurement stage, Func<StagePart, long> count)
+    {
+        var names = limits.Select(limit => limit.Step).ToHashSet();
+        return names.Contains(null) ? all : Math.Min(all, Math.Max(Sum(stage.Steps), Sum(stage.Endpoints)));
+
+        long Sum(Dictionary<string, StagePart> parts) => parts.Where(part => names.Contains(part.Key)).Sum(part => count(part.Value));
+    }
 
     private static bool IsMissingOrServerError(string kind) =>
         !HttpMeasurement.IsRejection(kind) && kind is not (HttpMeasurement.GraphQl or HttpMeasurement.TooManyRedirects);

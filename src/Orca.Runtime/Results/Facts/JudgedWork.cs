@@ -12,6 +12,7 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     private readonly WorkRates?[] _rates = new WorkRates?[plan.Scenarios.Length];
     private readonly Dictionary<string, TimeSpan> _spans = [];
     private readonly List<StageWork>?[] _stages = new List<StageWork>?[plan.Scenarios.Length];
+    private readonly Dictionary<(string, int?, string?), StageWork?> _stagesOfThresholds = [];
     private ScenarioMeasurement? _swarm;
 
     public const string SwarmName = "swarm";
@@ -33,6 +34,14 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
 
     /// <summary>Gets what was counted inside the target, or null. It is known only at the end of a run.</summary>
     public TargetWork? Target { get; init; }
+
+    public IReadOnlyList<RunInterval> Intervals { get; init; } = [];
+
+    /// <inheritdoc cref="RunEnding.TargetReadings"/>
+    public TargetReading[]? TargetReadings { get; init; }
+
+    /// <inheritdoc cref="RunEnding.IsProvisional"/>
+    public bool IsProvisional { get; init; }
 
     /// <summary>Gets the declared queues. They are always those of all drones.</summary>
     public List<Queues.QueueTally> Queues { get; init; } = [];
@@ -101,23 +110,46 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     public List<StageWork> StagesOf(int scenario) =>
         _stages[scenario] ??= StageWork.List(this, scenario);
 
-    /// <summary>Finds the stage of a threshold. Returns null if it names none, or if that stage ended within the warm-up.</summary>
+    /// <summary>Finds the stage of a threshold in all its scenarios. Null if it names none, or that ended within the warm-up.</summary>
     public StageWork? FindStage(Threshold threshold)
     {
-        if (threshold.Stage is not { } number)
+        var key = (threshold.Scenario, threshold.Stage, threshold.StageName);
+        if (threshold.IsOfStage && !_stagesOfThresholds.ContainsKey(key))
+        {
+            var stages = IndexesOf(threshold.Scenario).Select(scenario => FindStage(threshold, scenario));
+            _stagesOfThresholds[key] = StageWork.Sum([.. stages.OfType<StageWork>()]);
+        }
+
+        return _stagesOfThresholds.GetValueOrDefault(key);
+    }
+
+    /// <summary>Does the same in one scenario, which may not have that stage.</summary>
+    public StageWork? FindStage(Threshold threshold, int scenario)
+    {
+        if (threshold.FindStage(plan, plan.Scenarios[scenario]) is not { } number)
         {
             return null;
         }
 
-        var index = IndexesOf(threshold.Scenario).First();
-        var (scenario, stages) = (plan.Scenarios[index], StagesOf(index));
-        if (stages.Count > 0)
+        if (StagesOf(scenario) is [_, ..] stages)
         {
             return stages.Find(stage => stage.Period.Number == number);
         }
 
-        var window = WindowOf(index, to);
-        return StageWork.OfWhole(new(number, [.. scenario.Load], window.From, window.To), work.Measured[index], GetRate(scenario.Name));
+        var (whole, window) = (plan.Scenarios[scenario], WindowOf(scenario, to));
+        return StageWork.OfWhole(new(number, [.. whole.Load], window.From, window.To), work.Measured[scenario], GetRate(whole.Name));
+    }
+
+    /// <summary>Returns the measured time that a threshold is about so far, with its pauses. It can be empty.</summary>
+    public RunWindow FindWindow(Threshold threshold)
+    {
+        if (threshold.IsOfStage)
+        {
+            return FindStage(threshold)?.Period is { } stage ? new(stage.From, TimeSpan.Min(stage.To, to)) : new(to, to);
+        }
+
+        var windows = IndexesOf(threshold.Scenario).Select(scenario => WindowOf(scenario, to)).ToList();
+        return new(windows.Min(window => window.From), TimeSpan.Min(windows.Max(window => window.To), to));
     }
 
     public List<UnfinishedPolls> PollsOf(int scenario) => UnfinishedPolls.List(work.Measured[scenario], work.WarmUp[scenario]);
@@ -168,9 +200,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     {
         var (load, set, warmUp) = (planned[scenario], work.Measured[scenario], work.WarmUp[scenario]);
         var end = load.Scenario.End < to ? load.Scenario.End : to;
-        var (arrivals, users) = end > plan.WarmUp
-            ? (load.Arrivals(plan.WarmUp, end), load.UserTime(plan.WarmUp, end))
-            : (0, TimeSpan.Zero);
+        var from = load.Scenario.WarmUpEnd(plan.WarmUp);
+        var (arrivals, users) = end > from ? (load.Arrivals(from, end), load.UserTime(from, end)) : (0, TimeSpan.Zero);
         var iterations = IsDone ? load.Iterations : load.IterationsDue(to);
         long? iterated = load.HasUsers || load.Iterations == 0 ? (load.Iterations == 0 ? 0 : null)
             : load.IsOpen ? set.Started + warmUp.Started - set.Lateness.Count - warmUp.Lateness.Count - set.Interrupted - warmUp.Interrupted
@@ -267,8 +298,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
 
     private RunWindow WindowOf(int scenario, TimeSpan until)
     {
-        var (from, end) = (plan.Scenarios[scenario].StartAfter, EndOf(scenario));
-        from = from > plan.WarmUp ? from : plan.WarmUp;
+        var (asRun, end) = (planned[scenario].Scenario, EndOf(scenario));
+        var from = TimeSpan.Max(asRun.StartAfter, asRun.WarmUpEnd(plan.WarmUp));
         end = end < until ? end : until;
         return new(from, end > from ? end : from);
     }

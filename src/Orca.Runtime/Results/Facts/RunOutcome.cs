@@ -30,6 +30,9 @@ internal sealed class RunOutcome(
 
     public ImmutableArray<LoadChange> Changes { get; init; } = [];
 
+    /// <summary>Gets the leader's own changes: the ends of iterations stages, and the starts of followers.</summary>
+    public ImmutableArray<LoadChange> StageEnds { get; init; } = [];
+
     public IntervalSeries Series => series;
 
     /// <summary>The members by rank. Those without a rank are last.</summary>
@@ -89,6 +92,9 @@ internal sealed class RunOutcome(
     /// <summary>Gets the results of the plan's thresholds. They follow from the other facts, and the rules need them.</summary>
     public ImmutableArray<ThresholdResult> Thresholds { get; private init; } = [];
 
+    /// <summary>Gets the thresholds with their results, and in place of a wildcard its matches.</summary>
+    public IEnumerable<(Threshold Planned, ThresholdResult Result)> Limits => WithMatches(Plan.Thresholds.Zip(Thresholds));
+
     /// <summary>Gets what failed in each scenario.</summary>
     public List<FailedWork> Failed => field ??= [.. Plan.Scenarios.Select((_, scenario) => new FailedWork(this, Thresholds, scenario))];
 
@@ -96,7 +102,10 @@ internal sealed class RunOutcome(
         Plan, planned, totals, ending.RunTime, new(started, members, LacksDrones))
     {
         IsDone = ending.IsDone,
+        IsProvisional = ending.IsProvisional,
         Target = ending.Work,
+        TargetReadings = ending.TargetReadings,
+        Intervals = series.Closed,
         Queues = TallyQueues(),
         DistanceSpread = Drones.Count == 0 ? 0 : Drones.Max(drone => drone.Distance) - Drones.Min(drone => drone.Distance),
         Drones = [.. Drones.Select(drone => drone.Member.Newest!)],
@@ -126,10 +135,15 @@ internal sealed class RunOutcome(
 
     private IEnumerable<LedgerMember> AllMembers => members.Concat(Cut.Keys);
 
+    public static IEnumerable<(Threshold Planned, ThresholdResult Result)> WithMatches(
+        IEnumerable<(Threshold Planned, ThresholdResult Result)> limits) =>
+        limits.SelectMany(limit => limit.Result.Wildcard?.Matches ?? [limit]);
+
     /// <summary>Returns the run with these results of its thresholds.</summary>
     public RunOutcome With(ImmutableArray<ThresholdResult> thresholds) => new(started, ending, totals, planned, series, members, events)
     {
         Changes = Changes,
+        StageEnds = StageEnds,
         Cut = Cut,
         Uncut = Uncut,
         Thresholds = thresholds,

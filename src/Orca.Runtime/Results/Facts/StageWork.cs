@@ -43,11 +43,69 @@ internal sealed record StageWork(StagePeriod Period, StageMeasurement Measured, 
             Failed = work.ResponseFailed.Count,
             Requests = work.Requests.Sum(http => http.Requests),
             FailedRequests = work.Requests.Sum(http => http.Failed),
+            RequestTimes = RequestTimes.Sum(work.Endpoints.Values, work.Precision),
         };
+        foreach (var (name, step) in work.Steps)
+        {
+            whole.Steps[name] = ToPart(step.Service, step.Outcomes.Failed, step.Interrupted, [.. work.RequestsWithin(name)]);
+            whole.Steps[name].RequestTimes = step.RequestTimes;
+        }
+
+        foreach (var (name, endpoint) in work.Endpoints)
+        {
+            whole.Endpoints[name] = ToPart(endpoint.Times, endpoint.Http.Failed, endpoint.Http.Cut, [endpoint.Http]);
+            whole.Endpoints[name].RequestTimes = RequestTimes.Sum([endpoint], work.Precision);
+        }
+
         return new(period, whole, work.Dropped + work.Missed + work.Interrupted, rate);
+
+        static StagePart ToPart(Histogram times, long failed, long interrupted, List<HttpMeasurement> requests) => new(times.Precision)
+        {
+            Times = times,
+            Failed = failed,
+            Interrupted = interrupted,
+            Requests = requests.Sum(http => http.Requests),
+            FailedRequests = requests.Sum(http => http.Failed),
+        };
     }
 
-    public Histogram GetTimes(Statistic statistic) => statistic.OfActive ? Measured.Active() : Measured.Response;
+    /// <summary>Adds up a stage of several scenarios. Returns null for none.</summary>
+    public static StageWork? Sum(List<StageWork> stages)
+    {
+        if (stages is [] or [_])
+        {
+            return stages.FirstOrDefault();
+        }
+
+        var precision = stages[0].Measured.Response.Precision;
+        var sum = new StageMeasurement(precision);
+        stages.ForEach(stage => StageMeasurement.Figures.AddSince(sum, stage.Measured, null, precision));
+
+        // Stages with one name can lie at different times.
+        var times = new LoadTimes(stages.Select(stage => (stage.Period.From, stage.Period.To))).Length;
+        var rate = times > TimeSpan.Zero ? stages.Sum(stage => stage.Rate * ((stage.Period.To - stage.Period.From) / times)) : 0;
+        var from = stages.Min(stage => stage.Period.From);
+        var to = stages.Where(stage => stage.Period.To > stage.Period.From).Select(stage => stage.Period.To).DefaultIfEmpty(from).Max();
+        return new(stages[0].Period with { From = from, To = to }, sum, stages.Sum(stage => stage.Unfinished), rate);
+    }
+
+    /// <summary>Finds what a threshold is about in this stage: its iterations, a step, or an endpoint. Null if it didn't occur.</summary>
+    public StagePart? FindPart(Threshold threshold)
+    {
+        if (threshold.Step is { } name)
+        {
+            return (threshold.IsOfEndpoint ? null : Measured.Steps.GetValueOrDefault(name)) ?? Measured.Endpoints.GetValueOrDefault(name);
+        }
+
+        return new(Measured.Response.Precision)
+        {
+            Times = threshold.Statistic.OfActive ? Measured.Active() : Measured.Response,
+            Failed = Measured.Failed,
+            Requests = Measured.Requests,
+            FailedRequests = Measured.FailedRequests,
+            RequestTimes = Measured.RequestTimes,
+        };
+    }
 
     private static StageWork Create(
         JudgedWork judged, int scenario, StagePeriod period, StageMeasurement stage, long usual, StageWork? whole)

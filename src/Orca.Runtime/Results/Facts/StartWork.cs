@@ -39,8 +39,8 @@ internal sealed class StartWork(RunOutcome run, int scenario)
 
     /// <summary>Counts the failures within thresholds on the start's own steps and endpoints.</summary>
     private static long CountAllowed(RunOutcome run, string scenario, ScenarioMeasurement work) => (
-        from limit in run.Plan.Thresholds.Where((limit, i) => run.Thresholds[i].Passed && limit.IsAbout(scenario))
-        where limit.Step is not null && IsOfStart(work, limit.Step)
+        from limit in run.Limits.Where(one => one.Result.Passed && one.Planned.IsAbout(scenario)).Select(one => one.Planned)
+        where limit is { Step: not null, IsOfStage: false } && IsOfStart(work, limit.Step)
         where limit.CountsFailures || limit.Statistic.Kind == StatisticKind.HttpErrors
         let totals = limit.Location is null ? run.Totals : run.In(limit.Location).Totals
         let own = (run.Totals.Measured.Contains(work) ? totals.Measured : totals.WarmUp)[run.IndexOf(scenario)]

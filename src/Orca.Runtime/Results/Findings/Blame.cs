@@ -12,7 +12,7 @@ internal sealed class Blame(RunOutcome run)
 {
     /// <summary>Returns the run with the thresholds as its report shows them.</summary>
     public static RunOutcome WithUndecided(RunOutcome run, Judgement judged) =>
-        run.With([.. judged.Thresholds.Select(new Blame(run).Word)]);
+        run.With([.. judged.Thresholds.Select(new Blame(run).WordWithMatches)]);
 
     public ThresholdResult Word(Violation threshold)
     {
@@ -32,6 +32,7 @@ internal sealed class Blame(RunOutcome run)
             (_, DataGap.MetricValues) => But("not all values were recorded as they were").Adding(MetricNotes.Explain(threshold, run).Text),
             _ when result is { Value: null } or { Unknown: true, IsBrokenAnyway: false } => result,
             (_, DataGap.MissingMessages) => But(QueueRules.ExplainMissing(QueueThresholds.QueueOf(threshold.Planned, run.Judged)!).Why),
+            (_, DataGap.MissingSamples) => But(TargetThresholds.FindGap(threshold.Planned!, result, run.Judged)!),
             (_, DataGap.Uncounted) => But("the counts are incomplete").Adding(CountThresholds.FindGap(threshold.Planned!, run.Judged)!),
             (_, DataGap.LostRows) => But("the other drones ran out of unique rows"),
             (_, DataGap.StarvedUsers) => But($"{Figures.Time(new DataGaps(run, threshold).WithWaits)} with the waits inside Orca, "
@@ -68,6 +69,7 @@ internal sealed class Blame(RunOutcome run)
             (_, DataGap.StarvedUsers) => Because(finding, LateDrones.Of(run)),
             (_, DataGap.LostRows) => Because(finding, LostDrones.Of(run)),
             (_, DataGap.StageInWarmUp) => finding with { Advice = new("shorten-warm-up", "Shorten the warm-up, or name a later stage.") },
+            (_, DataGap.MissingSamples) => finding with { Advice = ThresholdAdvice.ForMissingSamples(violation.Planned!, run.Plan) },
             (_, DataGap.Clocks) =>
                 finding with { Advice = new("use-one-clock", "Use one drone, or a Redis that is nearer to the drones.") },
             (_, DataGap.TooManySenders) => finding with { Advice = new("fewer-senders", "Let fewer users stamp their messages.") },
@@ -77,6 +79,14 @@ internal sealed class Blame(RunOutcome run)
             (_, DataGap.CutThinking) => finding with { Advice = ThresholdAdvice.RaiseGrace },
             _ => finding,
         };
+    }
+
+    private ThresholdResult WordWithMatches(Violation threshold)
+    {
+        var result = Word(threshold);
+        var broken = threshold.Matches.Select(Word).Where(match => !match.Passed)
+            .Select(match => new BrokenMatch(match.Text, match.Undecided, match.Unknown, match.Value, match.Reason));
+        return result.Wildcard is { } wildcard ? result with { Wildcard = wildcard with { Broken = [.. broken] } } : result;
     }
 
     private string DescribeBusy(ViolatedLimit limit) => limit.Delay!.IsLong(run.Plan.Limits)

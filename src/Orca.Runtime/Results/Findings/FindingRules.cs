@@ -16,6 +16,7 @@ internal static class FindingRules
         PartRules.InputShouldBeUsed,
         PartRules.NoteUnusedSettings,
         ThresholdRules.NoteSkipped,
+        ThresholdRules.NoteWaitingFollowers,
         TokenRules.ProviderShouldUseTls,
         RunNotes.OnIsolation,
         RunNotes.OnServices,

@@ -146,8 +146,8 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
     private (string Text, Advice? Advice) Summarize()
     {
-        var (work, rate) = (run.Judged.Swarm, Rate(run.Judged.GetRate(JudgedWork.SwarmName)));
-        if (run.Changes.Any(change => change.IsByHand))
+        var (work, rate) = (run.Judged.Swarm, Rate(run.Judged.GetRate(JudgedWork.SwarmName), run.Plan.RateUnit));
+        if (run.Changes.Any(change => change.IsByHand) || run.Plan.HasFollowers)
         {
             rate = $"an average of {rate}";
         }
@@ -155,7 +155,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
         if (_thresholds.Where(result => result is { Margin: not null, Value: not null }).MinBy(result => result.Margin) is { } closest)
         {
             var value = Figures.Value(closest);
-            var margin = closest.Margin == 1 ? "" : $" The closest was '{closest.Text}', with {value}.";
+            var margin = closest.Margin == 1 ? "" : $" The closest was '{closest.Wildcard?.Worst ?? closest.Text}', with {value}.";
             return _thresholds.Length == 1
                 ? ($"The threshold '{closest.Text}' passed at {rate}, with {value}.", null)
                 : ($"{AllThresholds} passed at {rate}.{margin}", null);

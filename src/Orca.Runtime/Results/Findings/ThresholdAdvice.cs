@@ -22,6 +22,11 @@ internal static class ThresholdAdvice
 
     private static readonly Advice Charts = new(SeeCharts, "See the charts in the report for when it happened.");
 
+    public static Advice ForMissingSamples(Threshold planned, RunPlan plan) => new("check-samples",
+        TargetMetricReader.IsOfProcess(planned, plan)
+            ? "Check that Orca watched the process for the whole time."
+            : "Check that Prometheus scraped the target all the time, and that the query has a value also without load.");
+
     public static Advice For(Threshold planned, ThresholdResult result, JudgedWork judged)
     {
         judged = judged.For(planned);
@@ -31,6 +36,16 @@ internal static class ThresholdAdvice
         }
 
         var (work, statistic) = (judged.FindScenario(planned.Scenario)!, planned.Statistic);
+        if (statistic.IsOfTarget)
+        {
+            return Charts;
+        }
+
+        if (planned.IsWildcard && work.Finished > 0)
+        {
+            return new("check-wildcard", "Check that the scenario has steps or sends requests, or remove the threshold.");
+        }
+
         if (statistic.Of is not null)
         {
             return result.Value is null
@@ -58,7 +73,7 @@ internal static class ThresholdAdvice
         var stage = judged.FindStage(planned);
         if (result.Value is null)
         {
-            return stage is null
+            return stage is null || (planned.Step is not null && stage.Measured.Response.Count > 0)
                 ? ForMissingValue(statistic, work)
                 : new("check-stage", "Check the number of the stage, and the target's log. The stage may be too short for an iteration.");
         }
@@ -106,7 +121,7 @@ internal static class ThresholdAdvice
             return new(UseActiveTime, $"{text} To limit only the target, write active.{name}.") { Statistic = quoted };
         }
 
-        // Steps and endpoints have figures only for the whole load.
+        // In a stage, steps and endpoints have figures only for their own thresholds.
         if (stage is not null || statistic.OfRequests == RequestFigure.FirstByte)
         {
             return Charts;

@@ -18,7 +18,8 @@ internal static class ThresholdRules
         {
             var planned = violation.Planned!;
             var advice = result.Undecided ? null : ThresholdAdvice.For(planned, result, run.Judged);
-            RunFinding finding = result.Undecided ? new UndecidedThreshold(planned, result) : new BrokenThreshold(planned, result);
+            var own = result with { Text = result.Wildcard?.Worst ?? result.Text };
+            RunFinding finding = result.Undecided ? new UndecidedThreshold(planned, own) : new BrokenThreshold(planned, own);
             var subject = advice?.Subject ?? planned.Step;
             yield return finding with { Violation = violation, Threshold = result.Text, Subject = subject, Advice = advice };
         }
@@ -28,6 +29,13 @@ internal static class ThresholdRules
             yield return new EndedByThreshold { Violation = ended };
         }
     }
+
+    public static IEnumerable<RunFinding> NoteWaitingFollowers(RunOutcome run) =>
+        from follower in run.Plan.Loads
+        where run.Ending.AbortedByThreshold && follower.Follows is not null
+        where run.Planned[run.IndexOf(run.Plan.FindAll(follower.Name).First().Name)].Scenario.StartAfter >= run.Ending.RunTime
+        let text = $"'{follower.Name}' was to follow '{follower.Follows}', and didn't start."
+        select new PlainFinding("follower-not-started", Severity.Note, text) { Mention = Mention.Aside };
 
     public static IEnumerable<RunFinding> NoteSkipped(RunOutcome run)
     {
@@ -59,12 +67,18 @@ internal sealed record BrokenThreshold(Threshold Planned, ThresholdResult Result
     {
         { Value: null } => Result.Reason!,
         { Unknown: true } => $"{Result.Subject} {Result.Predicate}",
-        _ => $"{DescribeValue()} It must be {Name(Planned.Operator)}{Figures.Limit(Result)}.",
+        _ => $"{DescribeValue()} It must be {Name(Planned.Operator)}{Figures.Limit(Result)}.{OfOtherMatches}",
     };
+
+    private string OfOtherMatches => Result.Wildcard?.Broken.Count(match => !match.Undecided) - 1 is > 0 and var others
+        ? $" {Figures.Count(others)} more of {Figures.Count(Result.Wildcard!.Count)} broke that limit."
+        : "";
 
     private string DescribeValue() => Planned.Statistic.Work is { } kind
         ? $"{Planned.Step ?? "The target"} {CountText.Did(kind, Figures.Value(Result))} for each request{OfScenario}."
-        : $"{Result.Subject} {Result.Predicate}";
+        : $"{Result.Subject}{OfSeries} {Result.Predicate}";
+
+    private string OfSeries => Planned.Statistic.IsOfTarget && Result.Note is { } series ? $" of {series}" : "";
 
     private string OfScenario => Planned is { Step: null, Scenario: not JudgedWork.SwarmName } ? $" of '{Planned.Scenario}'" : "";
 

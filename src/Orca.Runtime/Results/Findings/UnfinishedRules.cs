@@ -50,7 +50,7 @@ internal static class UnfinishedRules
     // A timeout that fails its iteration, or that a threshold counts, is named there.
     private static bool WereCaught(RunOutcome run, int scenario, UnfinishedPolls polls) =>
         !run.Totals.Measured[scenario].Errors.ContainsKey(UnfinishedPolls.TimeoutKind)
-        && !run.Plan.Thresholds.Any(one => one.CountsFailures && one.Step == polls.Step);
+        && !run.Plan.Thresholds.Any(one => one.CountsFailures && one.Covers(polls.Step));
 }
 
 internal sealed record UnfinishedJobs(UnfinishedPolls Polls) : RunFinding("polls-unfinished", Severity.Warning)

@@ -25,7 +25,7 @@ internal sealed class IntervalBuilder(RunStarted started)
         for (var i = 0; i < Plan.Scenarios.Length; i++)
         {
             scenarios.Add(BuildScenario(bounds, seconds, i, work.Measured[i], MeasuredPart.Measured, users[i], all));
-            if (Plan.WarmUp > TimeSpan.Zero && (bounds.From < Plan.WarmUp || HasWork(work.WarmUp[i])))
+            if (Plan.WarmUp > TimeSpan.Zero && (IsInWarmUp(bounds, Planned[i].Scenario) || HasWork(work.WarmUp[i])))
             {
                 warmUp.Add(BuildScenario(bounds, seconds, i, work.WarmUp[i], MeasuredPart.WarmUp, users[i], all));
             }
@@ -65,6 +65,9 @@ internal sealed class IntervalBuilder(RunStarted started)
     private static bool HasWork(ScenarioMeasurement set) =>
         set.Started + set.Finished + set.Dropped + set.Missed + set.Interrupted > 0 || set.UserTime > TimeSpan.Zero;
 
+    private bool IsInWarmUp(RunInterval bounds, Scenario scenario) =>
+        bounds.From < scenario.WarmUpEnd(Plan.WarmUp) && (scenario.Follows is null || bounds.To > scenario.StartAfter);
+
     private IntervalFigures BuildScenario(
         RunInterval bounds, double seconds, int scenario, ScenarioMeasurement set, MeasuredPart part, int users, (Histogram Response, Histogram Service, Histogram Lateness, HttpMeasurement Http) all)
     {
@@ -76,9 +79,10 @@ internal sealed class IntervalBuilder(RunStarted started)
         var http = HttpMeasurement.Sum(set.Requests, Plan.Precision);
         HttpMeasurement.Figures.AddSince(all.Http, http, null, Plan.Precision);
         var planned = Planned[scenario];
+        var warmUpEnd = planned.Scenario.WarmUpEnd(Plan.WarmUp);
         var (from, to) = part == MeasuredPart.WarmUp
-            ? (bounds.From, TimeSpan.Min(bounds.To, Plan.WarmUp))
-            : (TimeSpan.Max(bounds.From, Plan.WarmUp), bounds.To);
+            ? (bounds.From, TimeSpan.Min(bounds.To, warmUpEnd))
+            : (TimeSpan.Max(bounds.From, warmUpEnd), bounds.To);
         var hasPlan = !bounds.Correction && from < to;
         return new()
         {
@@ -210,7 +214,7 @@ internal sealed class IntervalBuilder(RunStarted started)
     /// </remarks>
     private double GetRateSeconds(RunInterval bounds, MeasuredWork work)
     {
-        var length = bounds.To - bounds.From;
+        var (length, end) = (bounds.To - bounds.From, Planned.Max(load => load.Scenario.End));
         var sets = work.Measured.Concat(work.WarmUp).ToList();
         var longest = TimeSpan.FromMicroseconds(sets.Max(set => Math.Max(set.ResponseOk.Max, set.ResponseFailed.Max)) / 1000);
         var lastEnd = TimeSpan.FromMicroseconds(sets.Max(set => set.Edges?.LastEnds.Max ?? 0));
@@ -220,13 +224,13 @@ internal sealed class IntervalBuilder(RunStarted started)
             return TimeSpan.Max(TimeSpan.Min(lastEnd - bounds.From, length), TimeSpan.Min(longest, started.Interval)).TotalSeconds;
         }
 
-        if (isLast && bounds.From < Plan.Duration && bounds.To > Plan.Duration)
+        if (isLast && bounds.From < end && bounds.To > end)
         {
-            return TimeSpan.Min(length, Plan.Duration + longest - bounds.From).TotalSeconds;
+            return TimeSpan.Min(length, end + longest - bounds.From).TotalSeconds;
         }
 
-        var isSliver = bounds.To < Plan.Duration && length < started.Interval / 10;
-        return bounds.From >= Plan.Duration || isSliver ? TimeSpan.Max(length, started.Interval).TotalSeconds : bounds.Seconds;
+        var isSliver = bounds.To < end && length < started.Interval / 10;
+        return bounds.From >= end || isSliver ? TimeSpan.Max(length, started.Interval).TotalSeconds : bounds.Seconds;
     }
 
     private static ReadOnlyMemory<byte> Compress(Histogram times) => times.Count == 0 ? default : HdrEncoding.EncodeCompressed(times);

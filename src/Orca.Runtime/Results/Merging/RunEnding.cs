@@ -52,11 +52,21 @@ internal sealed record RunEnding
     /// <summary>What was counted inside the target, or null.</summary>
     public TargetWork? Work { get; init; }
 
+    /// <summary>What the leader's sources say about the thresholds on the target's metrics, or null if the intervals must tell.</summary>
+    public TargetReading[]? TargetReadings { get; init; }
+
     /// <summary>Returns whether a failure fails the run. An exception that nothing awaited usually aborts it instead.</summary>
     public bool IsFatal(PartFailure failure) => failure.Code == ProblemCode.Unhandled
         ? Aborted is null
         : failure.Code is not (ProblemCode.FailedSetUp or ProblemCode.FailedStop or ProblemCode.UnknownTearDown);
 }
+
+/// <summary>The value of a threshold on a metric of the target.</summary>
+/// <param name="Threshold">The threshold's text.</param>
+/// <param name="Value">The value of the worst series, or null without a sample.</param>
+/// <param name="Series">Which series that is, if there are several.</param>
+/// <param name="Gap">Why the samples can't prove that the threshold held, or null.</param>
+internal sealed record TargetReading(string Threshold, double? Value = null, string? Series = null, string? Gap = null);
 
 /// <summary>A time in which a drone couldn't reach Redis.</summary>
 /// <param name="Drone">The drone's name.</param>

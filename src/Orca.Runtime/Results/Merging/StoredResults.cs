@@ -30,6 +30,12 @@ internal static class StoredResults
     public static Outcome<SeriesSample> DecodeSample(ReadOnlyMemory<byte> bytes) =>
         Decode("a sample", bytes, () => JsonSerializer.Deserialize(bytes.Span, StoredJsonContext.Default.SeriesSample));
 
+    public static byte[] Encode(TargetReading[] readings) =>
+        JsonSerializer.SerializeToUtf8Bytes(readings, StoredJsonContext.Default.TargetReadingArray);
+
+    public static Outcome<TargetReading[]> DecodeReadings(ReadOnlyMemory<byte> bytes) =>
+        Decode("the target's metrics", bytes, () => JsonSerializer.Deserialize(bytes.Span, StoredJsonContext.Default.TargetReadingArray));
+
     public static byte[] Encode(TargetWork work) => JsonSerializer.SerializeToUtf8Bytes(work, ReportJsonContext.Default.TargetWork);
 
     /// <summary>Returns null if the data isn't valid.</summary>
@@ -176,4 +182,5 @@ internal sealed class HistogramConverter : JsonConverter<Histogram>
 [JsonSerializable(typeof(Checkpoint))]
 [JsonSerializable(typeof(RunEvent))]
 [JsonSerializable(typeof(SeriesSample))]
+[JsonSerializable(typeof(TargetReading[]))]
 internal sealed partial class StoredJsonContext : JsonSerializerContext;

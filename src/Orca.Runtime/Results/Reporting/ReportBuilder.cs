@@ -39,6 +39,7 @@ internal static class ReportBuilder
             Team = run.Started.Team,
             Request = run.Started.Request,
             StoppedBy = ending.StoppedBy,
+            IsOnce = run.Started.IsOnce,
             Sentence = new FirstSentence(run, findings).Write(),
             Verdict = judgement.Verdict,
             ExitCode = judgement.ExitCode,
@@ -52,6 +53,7 @@ internal static class ReportBuilder
             RunTime = ending.RunTime,
             WarmUp = plan.WarmUp,
             Interval = run.Started.Interval,
+            RateUnit = plan.RateUnit,
             Plan = BuildPlan(plan),
             LoadChanges = run.Changes,
             Packages = run.Started.Packages,
@@ -60,6 +62,7 @@ internal static class ReportBuilder
             Totals = BuildMeasured(run.Judged, JudgedWork.SwarmName),
             TracesSent = plan.Traces is null ? null : run.Members.Sum(member => member.Newest?.Scenarios.Sum(one => one.Traces.Count)),
             Scenarios = [.. plan.Scenarios.Select((scenario, i) => BuildScenario(run, scenario, i))],
+            Workload = WorkloadFigures.Build(run),
             Work = ending.Work,
             Intervals = [.. run.Series.Closed.SkipLast(last.Count), .. last],
             Drones = [.. run.Members.Select(member => BuildDrone(run, member, roster.GetValueOrDefault(member.Key)))],
@@ -121,11 +124,12 @@ internal static class ReportBuilder
     {
         Name = scenario.Name,
         Test = scenario.Test,
+        Period = WorkloadFigures.FindPeriod(run, index),
         Measured = WithTraceLinks(BuildMeasured(run.Judged, scenario.Name), run.Plan),
-        WarmUp = run.Plan.WarmUp > TimeSpan.Zero
+        WarmUp = scenario.WarmUpEnd(run.Plan.WarmUp) > TimeSpan.Zero
             ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, index), withSteps: true)
             : null,
-        Stages = new StageFigures(run, index).Build(),
+        Stages = new StageFigures(run, scenario).Build(),
         NamesOverCap = run.Members.Where(member => member.Newest is not null).Sum(member => run.Totals.FindScenario(member.Newest!, index)?.NamesOverCap ?? 0),
         Transcript = [.. run.Members.Where(member => member.Newest is not null).SelectMany(member => run.Totals.FindScenario(member.Newest!, index)?.Transcript ?? [])],
     };
@@ -146,12 +150,12 @@ internal static class ReportBuilder
             Totals = BuildMeasured(part.Judged, JudgedWork.SwarmName),
             Scenarios =
             [
-                .. run.Plan.Scenarios.Select((scenario, i) => new ScenarioReport
+                .. run.Plan.Scenarios.Select(scenario => new ScenarioReport
                 {
                     Name = scenario.Name,
                     Test = scenario.Test,
                     Measured = WithTraceLinks(BuildMeasured(part.Judged, scenario.Name), run.Plan),
-                    Stages = new StageFigures(part, i).Build(),
+                    Stages = new StageFigures(part, scenario).Build(),
                 }),
             ],
         };
@@ -210,7 +214,8 @@ internal static class ReportBuilder
     }
 
     private static TimeSpan GetWarmUpSpan(RunOutcome run, int scenario) =>
-        run.Planned[scenario].Times.Between(TimeSpan.Zero, new[] { run.Plan.WarmUp, run.Ending.RunTime }.Min());
+        run.Planned[scenario].Times.Between(
+            TimeSpan.Zero, TimeSpan.Min(run.Planned[scenario].Scenario.WarmUpEnd(run.Plan.WarmUp), run.Ending.RunTime));
 
     private static DroneReport BuildDrone(RunOutcome run, LedgerMember member, ReportedDrone? roster)
     {

@@ -55,6 +55,8 @@ internal sealed class RunLedger
 
     public IReadOnlyList<RunEvent> Events => _events;
 
+    private RunPlan Expected => ScenarioOrder.Expect(_started.Plan, _changes);
+
     /// <summary>Restores the intervals and events that earlier leaders stored in Redis. Call this before any other method except <see cref="Follow"/>.</summary>
     /// <remarks>
     /// Add the newest snapshots before you close intervals. The next interval is a wide one, with all work that is in the snapshots but not in the
@@ -184,7 +186,9 @@ internal sealed class RunLedger
         List<RunInterval> closed = [];
         while (_series.CloseNext(runTime) is { } interval)
         {
-            closed.Add(interval with { Thresholds = CheckThresholds(), Detail = interval.Detail! with { ReportSoFar = ReportIfDue() } });
+            var (thresholds, end) = (CheckThresholds(), _started.Plan.HasFollowers ? Expected.Duration : (TimeSpan?)null);
+            var detail = interval.Detail! with { ReportSoFar = ReportIfDue(), ExpectedEnd = end };
+            closed.Add(interval with { Thresholds = thresholds, Detail = detail });
         }
 
         // Without a member, this leader could know less of its log than an earlier one has confirmed.
@@ -211,6 +215,26 @@ internal sealed class RunLedger
     public IReadOnlyList<ThresholdResult> BrokenAbortingThresholds() =>
         [.. _started.Plan.Thresholds.Where(threshold => threshold.Abort && _broken.ContainsKey(threshold)).Select(threshold => _broken[threshold])];
 
+    /// <summary>Returns a follower that can start now, or must not start at all. Null if all still wait, or have started.</summary>
+    public ReadyFollower? FindReadyFollower()
+    {
+        var plan = _started.Plan.HasFollowers ? _started.Plan.After(_changes) : null;
+        if (plan?.Loads.FirstOrDefault(IsReady) is not { } follower)
+        {
+            return null;
+        }
+
+        var at = _members.Values.Where(member => member.IsLive).Min(member => member.MeasuredTo);
+        var run = Describe(new() { EndTime = _started.StartTime + at, RunTime = at, IsProvisional = true }, AddNewest());
+        return new(follower.Name, Predecessors.FindFailed(run.With(CheckThresholdsAtEnd(run)), plan.FindAll(follower.Follows!)));
+
+        bool IsReady(Scenario scenario) => scenario.IsWaiting(_changes) && scenario.StartAfter > _series.ClosedTo
+            && plan!.FindAll(scenario.Follows!).All(before => Predecessors.HasEnded(before, plan.Grace, _members.Values));
+    }
+
+    /// <summary>Returns the work of a load that has ended, before it has a verdict.</summary>
+    public JudgedWork GetWork(EndedLoad load) => Describe(load.Ending, load.Totals).Judged;
+
     /// <summary>Closes the remaining intervals, decides the verdict, and creates the report.</summary>
     public RunReport Complete(RunEnding ending) => Complete(EndLoad(ending), ending.Work);
 
@@ -231,13 +255,7 @@ internal sealed class RunLedger
         }
 
         ending = GivingUp.AddTo(ending, _members.Values, _planned, _events);
-        var totals = new MeasuredWork(_started.Plan);
-        var end = FindEnd(ending);
-        foreach (var member in _members.Values.Where(member => member.Newest is not null))
-        {
-            totals.Add(member.Newest!);
-        }
-
+        var (totals, end) = (AddNewest(), FindEnd(ending));
         List<RunInterval> last = [];
         while (_series.CloseRest(end) is { } interval)
         {
@@ -270,12 +288,7 @@ internal sealed class RunLedger
     public RunReport ReportSoFar(TimeSpan loadEnd)
     {
         // The closed intervals lack the work of snapshots that came late, which would look like missing load.
-        var (at, totals) = (_series.ClosedTo, new MeasuredWork(_started.Plan));
-        foreach (var member in _members.Values.Where(member => member.Newest is not null))
-        {
-            totals.Add(member.Newest!);
-        }
-
+        var (at, totals) = (_series.ClosedTo, AddNewest());
         return Report(new() { EndTime = _started.StartTime + at, RunTime = at < loadEnd ? at : loadEnd, IsProvisional = true }, totals, []) with { Detail = null };
     }
 
@@ -290,23 +303,40 @@ internal sealed class RunLedger
 
         var names = _series.ClosedWork.Measured.Sum(set => set.Steps.Count + set.Endpoints.Count + set.OtherClients.Count);
         _reportDue = at + (names < ManyNames ? ReportPeriod : PeriodOfManyNames);
-        var ofAll = _started.Plan.Iterations is null ? $" of {Figures.Clock(whole)}" : "";
+        var ofAll = _started.Plan.Iterations is null ? $" of {Figures.Clock(Expected.Duration)}" : "";
         var unfinished = new Problem($"The run is unfinished: these metrics end at {Figures.Clock(at)}{ofAll}.") { Advice = "Its process was killed, or is still running." };
         var ending = new RunEnding { EndTime = _started.StartTime + at, RunTime = at < whole ? at : whole, Aborted = unfinished, IsProvisional = true };
         return Report(ending, _series.ClosedWork, []) with { Intervals = [], Detail = null };
     }
 
+    private MeasuredWork AddNewest()
+    {
+        var totals = new MeasuredWork(_started.Plan);
+        foreach (var member in _members.Values.Where(member => member.Newest is not null))
+        {
+            totals.Add(member.Newest!);
+        }
+
+        return totals;
+    }
+
     private RunReport Report(RunEnding ending, MeasuredWork totals, List<RunInterval> last)
+    {
+        var outcome = Describe(ending, totals);
+        return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
+    }
+
+    private RunOutcome Describe(RunEnding ending, MeasuredWork totals)
     {
         var ranks = _started.Drones.ToDictionary(drone => new MemberKey(drone.Id, drone.Life), drone => drone.Rank);
         var members = _members.Values
             .OrderBy(member => ranks.GetValueOrDefault(member.Key, int.MaxValue)).ThenBy(member => member.From)
             .ThenBy(member => member.Key.Drone, StringComparer.Ordinal).ThenBy(member => member.Key.Life, StringComparer.Ordinal).ToList();
-        var outcome = new RunOutcome(_started, ending, totals, _planned, _series, members, _events)
+        return new(_started, ending, totals, _planned, _series, members, _events)
         {
             Changes = [.. _changes.Where(change => change.IsByHand && (ending.IsProvisional || change.From < ending.RunTime))],
+            StageEnds = _changes.RemoveAll(change => change.IsByHand),
         };
-        return ReportBuilder.Build(outcome, CheckThresholdsAtEnd(outcome), last);
     }
 
     /// <summary>A target that takes no connection ends the run within three intervals, unless a threshold still allows for that.</summary>
@@ -396,7 +426,8 @@ internal sealed class RunLedger
                 AddFailure(threshold, result, at);
             }
 
-            results.Add(WithHistory(threshold, result));
+            // Intervals keep their results, and a wildcard can have hundreds of matches.
+            results.Add(WithHistory(threshold, result) with { Wildcard = result.Wildcard is { } all ? new(all.Count, all.Worst) : null });
         }
 
         return results.MoveToImmutable();
@@ -406,7 +437,8 @@ internal sealed class RunLedger
     {
         if (_firstFailed.TryAdd(threshold, at))
         {
-            var happened = new RunEvent(RunEventKind.ThresholdFailed, _started.StartTime + at, $"{FailureText(threshold)} {result.Reason}")
+            var happened =
+                new RunEvent(RunEventKind.ThresholdFailed, _started.StartTime + at, $"{Announce(threshold, result)} {result.Reason}")
             {
                 RunTime = at,
                 Code = "threshold-failed",
@@ -422,8 +454,8 @@ internal sealed class RunLedger
         }
     }
 
-    private static string FailureText(Threshold threshold) =>
-        $"Threshold '{threshold.Text}' {(threshold.Abort ? "failed" : "is failing so far")}.";
+    private static string Announce(Threshold threshold, ThresholdResult result) =>
+        $"Threshold '{result.Wildcard?.Worst ?? threshold.Text}' {(threshold.Abort ? "failed" : "is failing so far")}.";
 
     private ThresholdResult WithHistory(Threshold threshold, ThresholdResult result) =>
         _firstFailed.TryGetValue(threshold, out var at) ? result with { FirstFailedAt = at } : result;

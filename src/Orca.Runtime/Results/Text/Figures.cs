@@ -1,4 +1,6 @@
 using System.Globalization;
+using Orca.Plans;
+using Orca.Plans.FileFormat;
 
 namespace Orca.Results.Text;
 
@@ -53,6 +55,9 @@ internal static class Figures
 
     /// <summary>A rate: <c>0.25/s</c>, <c>149.8/s</c>, <c>12,345/s</c>.</summary>
     public static string Rate(double perSecond) => Number(perSecond) + "/s";
+
+    /// <summary>A rate in a <see cref="RateUnit"/>: <c>3,600/h</c>.</summary>
+    public static string Rate(double perSecond, string? unit) => $"{Number(perSecond * RateUnit.SecondsOf(unit))}/{unit ?? "s"}";
 
     /// <summary>A plain number with at least three significant digits, and thousands separators.</summary>
     public static string Number(double value) => Math.Abs(value) switch
@@ -127,17 +132,28 @@ internal static class Figures
     }
 
     /// <summary>The value of a threshold, which looks like its limit only if it is the same.</summary>
-    public static string Value(ThresholdResult threshold) =>
-        threshold.Value is { } value ? Beside(value, threshold.Limit, threshold.Unit).Value : "–";
+    public static string Value(ThresholdResult threshold) => threshold.Value is null ? "–" : Beside(threshold).Value;
 
-    public static string Limit(ThresholdResult threshold) =>
-        Beside(threshold.Value ?? threshold.Limit, threshold.Limit, threshold.Unit).Limit;
+    public static string Limit(ThresholdResult threshold) => Beside(threshold).Limit;
 
     /// <summary>Windows of run time: <c>3s–5s, 8s–9s and 4 more</c>.</summary>
     public static string Windows(IReadOnlyList<RunWindow> windows, int most = 3)
     {
         var shown = string.Join(", ", windows.Take(most).Select(window => $"{Clock(window.From)}–{Clock(window.To)}"));
         return windows.Count > most ? $"{shown} and {windows.Count - most} more" : shown;
+    }
+
+    // A rate has the unit of its limit.
+    private static (string Value, string Limit) Beside(ThresholdResult threshold)
+    {
+        var value = threshold.Value ?? threshold.Limit;
+        if (threshold.Unit != "/s" || !ThresholdText.Parse(threshold.Text).TryGet(out var read, out _) || read.RateUnit is not { } unit)
+        {
+            return Beside(value, threshold.Limit, threshold.Unit);
+        }
+
+        var limit = (double)RateUnit.Count((decimal)threshold.Limit, unit);
+        return Beside(value == threshold.Limit ? limit : value * RateUnit.SecondsOf(unit), limit, $"/{unit}");
     }
 
     private static string Precise(double value, string unit, int digits)

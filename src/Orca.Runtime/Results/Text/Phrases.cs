@@ -23,7 +23,11 @@ internal static class Phrases
     public static string? Join(params string?[] parts) =>
         string.Join(' ', parts.Where(part => !string.IsNullOrEmpty(part))) is { Length: > 0 } text ? text : null;
 
-    public static string Rate(double perSecond) => Figures.Rate(Math.Round(perSecond, perSecond < 1 ? 2 : 1));
+    public static string Rate(double perSecond, string? unit = null)
+    {
+        var count = perSecond * Plans.RateUnit.SecondsOf(unit);
+        return $"{Figures.Number(Math.Round(count, count < 1 ? 2 : 1))}/{unit ?? "s"}";
+    }
 
     /// <summary>Such as <c>a, b, and c</c>, or <c>a, b, c, and 4 more</c>.</summary>
     public static string List(IEnumerable<string> names, int most = 3) => ListText.Join([.. names], most);

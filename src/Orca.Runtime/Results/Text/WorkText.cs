@@ -18,7 +18,17 @@ internal static class WorkText
 
     /// <summary>Says how long a plan is, such as <c>30s</c>, or <c>4 iterations</c> if it ends when those are done.</summary>
     public static string SayLength(RunPlan plan) =>
-        plan.Iterations is { } count ? Figures.Count(count, "iteration") : Figures.Clock(plan.Duration);
+        plan.Iterations is { } count ? Figures.Count(count, "iteration") : Figures.Clock(plan.ExpectedDuration);
+
+    /// <summary>Words the load of a stage, such as <c>10 to 30/s</c>.</summary>
+    public static string SayLoad(LoadStage stage, string between = "to") => stage switch
+    {
+        RateStage { Unit: var unit } rate => $"{Range(Count(rate.From, unit), Count(rate.To, unit), between)}/{unit ?? "s"}",
+        UsersStage(var from, var to, _) when from == to => Figures.Count(to, "user"),
+        UsersStage(var from, var to, _) => $"{Figures.Count(from)} {between} {Figures.Count(to, "user")}",
+        IterationsStage block => Figures.Count(block.Iterations, "iteration"),
+        _ => "pause",
+    };
 
     /// <summary>Returns the words that follow the time of a load, if it has a warm-up.</summary>
     public static string SayWarmUp(TimeSpan warmUp) => warmUp > TimeSpan.Zero ? $", of which {Figures.Clock(warmUp)} warm-up" : "";
@@ -55,4 +65,8 @@ internal static class WorkText
 
     public static string Format(this MetricStatistics metric, double? value) =>
         value is { } known ? Figures.InUnit(known, metric.Unit ?? "") : "–";
+
+    private static string Count(decimal rate, string? unit) => Figures.Number((double)RateUnit.Count(rate, unit));
+
+    private static string Range(string from, string to, string between) => from == to ? to : $"{from} {between} {to}";
 }

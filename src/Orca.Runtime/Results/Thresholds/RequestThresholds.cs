@@ -34,9 +34,9 @@ internal static class RequestThresholds
 
     private static RequestTimes? FindTimes(Threshold threshold, ScenarioMeasurement set, JudgedWork work)
     {
-        if (threshold.Stage is not null && set.Stages.Count > 0)
+        if (threshold.IsOfStage)
         {
-            return work.FindStage(threshold)!.Measured.RequestTimes;
+            return work.FindStage(threshold)!.FindPart(threshold)!.RequestTimes;
         }
 
         return ThresholdEvaluator.SubjectOf(threshold, set) switch

@@ -12,7 +12,7 @@ internal static class SkippedThresholds
     public static bool Contains(RunOutcome run, Threshold planned, ThresholdResult result)
     {
         // A scenario without a passed iteration may not have come as far as the name.
-        if (result.Value is not null || !ScenarioChoice.MayBeOfOthers(planned, run.Plan)
+        if (result.Value is not null || planned.Statistic.IsOfTarget || !ScenarioChoice.MayBeOfOthers(planned, run.Plan)
             || run.Totals.Measured.Any(work => work.ResponseOk.Count == 0)
             || ThresholdEvaluator.FindUnknownLocation(planned, run.Judged) is not null)
         {

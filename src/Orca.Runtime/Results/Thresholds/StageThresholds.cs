@@ -8,39 +8,56 @@ internal static class StageThresholds
 {
     public static ThresholdReading Read(Threshold threshold, JudgedWork work)
     {
-        var (name, kind) = ($"Stage {threshold.Stage} of {ThresholdEvaluator.Name(threshold)}", threshold.Statistic.Kind);
-        if (work.FindStage(threshold) is not { Measured: var measured } stage)
+        var (name, statistic) = (Name(threshold), threshold.Statistic);
+        if (ExplainAbsence(threshold, work) is { } absence)
         {
-            // Fixed iterations can end sooner than the plan expects.
-            return ThresholdReading.Missing($"{name} ended within the warm-up.");
+            return ThresholdReading.Missing(absence);
         }
 
-        if (!HasBegun(threshold, work))
+        var stage = work.FindStage(threshold)!;
+        if (stage.FindPart(threshold) is not { } part)
         {
-            return ThresholdReading.Missing($"{name} didn't begin.");
+            return ThresholdReading.Missing($"{name} never occurred: no such step or endpoint began in that stage.");
         }
 
-        if (threshold.Statistic.OfRequests is not null)
+        if (statistic.OfRequests is not null)
         {
             return RequestThresholds.Read(threshold, work.FindScenario(threshold.Scenario)!, work);
         }
 
-        if (kind == StatisticKind.HttpErrors)
+        if (statistic.Kind == StatisticKind.HttpErrors)
         {
-            return measured.Requests == 0
+            return part.Requests == 0
                 ? ThresholdReading.Missing($"{name} sent no request.")
-                : ThresholdEvaluator.Part(threshold, measured.FailedRequests, measured.Requests);
+                : ThresholdEvaluator.Part(threshold, part.FailedRequests, part.Requests);
         }
 
-        return kind switch
+        var count = part.Times.Count;
+        return statistic.Kind switch
         {
-            _ when measured.Response.Count == 0 => ThresholdReading.Missing($"{name} has no iteration that began in it and finished."),
-            StatisticKind.Rate => new(stage.Rate, "/s"),
-            StatisticKind.Count => new(measured.Response.Count, ""),
-            StatisticKind.Errors => ThresholdEvaluator.Part(threshold, measured.Failed, measured.Response.Count),
-            _ => ThresholdEvaluator.Time(threshold, stage.GetTimes(threshold.Statistic)),
+            _ when count == 0 && threshold.Step is null =>
+                ThresholdReading.Missing($"{name} has no iteration that began in it and finished."),
+            _ when count == 0 => ThresholdReading.Missing($"{name} never finished."),
+
+            // A step or an endpoint falls behind as its iterations do.
+            StatisticKind.Rate => new(stage.Rate * count / Math.Max(1, stage.Measured.Response.Count), "/s"),
+            StatisticKind.Count => new(count, ""),
+            StatisticKind.Errors => ThresholdEvaluator.Part(threshold, Math.Min(part.Failed, count), count),
+            _ => ThresholdEvaluator.Time(threshold, part.Times),
         };
     }
+
+    /// <summary>
+    /// Says why the stage of a threshold has no measured time. Returns null if it has some, or the threshold names none.
+    /// </summary>
+    public static string? ExplainAbsence(Threshold threshold, JudgedWork work) => threshold switch
+    {
+        { IsOfStage: false } => null,
+
+        // Fixed iterations can end sooner than the plan expects.
+        _ when work.FindStage(threshold) is null => $"{Name(threshold with { Step = null })} ended within the warm-up.",
+        _ => HasBegun(threshold, work) ? null : $"{Name(threshold with { Step = null })} didn't begin.",
+    };
 
     /// <summary>Returns false for a threshold whose stage is still to come.</summary>
     public static bool HasBegun(Threshold threshold, JudgedWork work) =>
@@ -59,4 +76,10 @@ internal static class StageThresholds
         work.FindStage(threshold) is { } stage && work.UnknownShare(threshold.Scenario) is > 0 and var ofScenario
             ? stage.Unfinished / (ofScenario * (stage.Unfinished + stage.Measured.Response.Count))
             : 1;
+
+    private static string Name(Threshold threshold)
+    {
+        var (stage, subject) = (threshold.StageName is { } name ? $"'{name}'" : $"{threshold.Stage}", ThresholdEvaluator.Name(threshold));
+        return threshold.Step is null ? $"Stage {stage} of {subject}" : $"In stage {stage}, {subject}";
+    }
 }

@@ -25,7 +25,12 @@ internal static class ThresholdEvaluator
             return ThresholdReading.Missing($"No drone of this run has the location '{Redaction.ForDisplay(unknown)}'.{hint}");
         }
 
-        if (threshold.Stage is not null)
+        if (statistic.IsOfTarget)
+        {
+            return TargetThresholds.Read(threshold, work);
+        }
+
+        if (threshold.IsOfStage)
         {
             return StageThresholds.Read(threshold, work);
         }
@@ -52,7 +57,8 @@ internal static class ThresholdEvaluator
     /// <summary>Returns the work of the warm-up, if a threshold is about that. All users can have logged in by its end.</summary>
     /// <remarks>A rate or count must still be that of the measured time.</remarks>
     public static ScenarioMeasurement? FindWarmUp(Threshold threshold, JudgedWork work) =>
-        threshold is { Step: { } step, Statistic: { Of: null, Work: null, Kind: not (StatisticKind.Rate or StatisticKind.Count) } }
+        threshold is { Step: { } step, IsOfStage: false }
+        && threshold.Statistic is { Of: null, Work: null, Kind: not (StatisticKind.Rate or StatisticKind.Count) }
         && work.FindScenario(threshold.Scenario) is { } set
         && set.CountOf(step) == 0 && !set.OtherClients.ContainsKey(step) && !IsCutInIterations(set, step)
             ? work.FindStartingIn(threshold.Scenario, step)

@@ -13,14 +13,21 @@ internal static class ThresholdJudge
     public static ThresholdResult Judge(Threshold threshold, JudgedWork work)
     {
         work = work.For(threshold);
-        return SharedNames.ForEndpoint(threshold, work) is { } ofEndpoint && SharedNames.IsNamedByOrca(threshold, work)
+        if (threshold.IsWildcard && Wildcards.Judge(threshold, work) is { } ofMatches)
+        {
+            return ofMatches;
+        }
+
+        // A wildcard means each step and each endpoint.
+        return SharedNames.ForEndpoint(threshold, work) is { } ofEndpoint
+            && (threshold.Condition is not null || SharedNames.IsNamedByOrca(threshold, work))
             ? SharedNames.Worse(JudgeOne(threshold, work), JudgeOne(ofEndpoint, work))
             : JudgeOne(threshold, work);
     }
 
     private static ThresholdResult JudgeOne(Threshold threshold, JudgedWork work)
     {
-        var reading = ThresholdEvaluator.Read(threshold, work);
+        var reading = threshold.IsWildcard ? Wildcards.ExplainNoMatch(threshold, work) : ThresholdEvaluator.Read(threshold, work);
 
         // As doubles, 0.07 * 100 is more than 7.
         var limit = threshold.InPercent ? (double)((decimal)threshold.Value * 100) : threshold.Value;
@@ -153,7 +160,8 @@ internal static class ThresholdJudge
         { Kind: StatisticKind.Errors or StatisticKind.HttpErrors or StatisticKind.Dropped or StatisticKind.Checks } => (!threshold.InPercent, false),
         { Kind: StatisticKind.StreamErrors } => (!threshold.InPercent, false),
         { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "max" } => (true, false),
-        { Kind: StatisticKind.Min } or { Kind: StatisticKind.Metric, MetricStatistic: "min" } => (false, true),
+        { Kind: StatisticKind.TargetMetric, MetricStatistic: "max" } => (true, false),
+        { Kind: StatisticKind.Min } or { MetricStatistic: "min" } => (false, true),
         _ => (false, false),
     };
 
@@ -180,7 +188,8 @@ internal static class ThresholdJudge
         return threshold.Operator switch
         {
             // A share can't exceed 100%, so what counts is how many of the allowed failures are left.
-            ">" or ">=" when threshold.InPercent => limit < 100 ? (value - limit) / (100 - limit) : null,
+            ">" or ">=" when threshold is { InPercent: true, Statistic.IsOfTarget: false } =>
+                limit < 100 ? (value - limit) / (100 - limit) : null,
             "<" or "<=" => (limit - value) / Math.Abs(limit),
             ">" or ">=" => (value - limit) / Math.Abs(limit),
             _ => null,
@@ -192,6 +201,7 @@ internal static class ThresholdJudge
         StatisticKind.Percentile or StatisticKind.Mean or StatisticKind.Min or StatisticKind.Max => "ms",
         StatisticKind.Rate => "/s",
         StatisticKind.TargetWork => CountLimits.IsSize(threshold.Statistic.Work) ? "B" : "",
+        StatisticKind.TargetMetric when threshold.IsSize => "B",
         _ => threshold.InPercent ? "%" : threshold.IsMetricTime ? "ms" : "",
     };
 }

@@ -71,8 +71,8 @@ internal sealed class CountedFailures(RunOutcome run, Violation one)
     };
 
     // Drones don't say why the iterations of a stage failed, so it can have any of its scenario's failures.
-    private long CountInThreshold() => one.FindWork(run).FindStage(one.Planned!)?.Measured is { } stage
-        ? Math.Max(1, one.Planned!.Statistic.Kind == StatisticKind.HttpErrors ? stage.FailedRequests : stage.Failed)
+    private long CountInThreshold() => one.FindWork(run).FindStage(one.Planned!)?.FindPart(one.AsJudged) is { } part
+        ? Math.Max(1, one.Planned!.Statistic.Kind == StatisticKind.HttpErrors ? part.FailedRequests : part.Failed)
         : All;
 
     private IEnumerable<KeyValuePair<string, ErrorCount>> FindErrors() => one switch

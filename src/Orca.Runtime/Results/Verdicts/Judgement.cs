@@ -1,4 +1,6 @@
+using Orca.Plans;
 using Orca.Results.Facts;
+using Orca.Results.Thresholds;
 
 namespace Orca.Results.Verdicts;
 
@@ -10,7 +12,7 @@ internal sealed class Judgement
     public Judgement(RunOutcome run)
     {
         _run = run;
-        Thresholds = [.. run.Plan.Thresholds.Zip(run.Thresholds, Violation.Of).Select(one => Weigh(run, one))];
+        Thresholds = [.. run.Plan.Thresholds.Zip(run.Thresholds, (planned, result) => Weigh(run, planned, result))];
         Violations =
         [
             .. Rules.Check(run).Select(one => Weigh(run, one)),
@@ -50,6 +52,21 @@ internal sealed class Judgement
 
     public Violation? Find(Rule rule, string scenario = JudgedWork.SwarmName) =>
         Violations.Find(violation => violation.Rule == rule && violation.Scenario == scenario);
+
+    // The worst match of a wildcard may be in doubt, while another is sure to have failed.
+    private static Violation Weigh(RunOutcome run, Threshold planned, ThresholdResult result)
+    {
+        if (result.Wildcard?.Matches is not [_, ..] matches || result.EndedRun)
+        {
+            return Weigh(run, Violation.Of(planned, result));
+        }
+
+        var all = matches.ConvertAll(match => Weigh(run, Violation.Of(match.Planned, match.Result)));
+        var decisive = all.Find(one => one is { Rule: Rule.ThresholdBroken, IsInDoubt: false }) ?? all.Find(one => one.IsInDoubt)
+            ?? all[0];
+        var ofAll = Wildcards.Summarize(planned, matches, (decisive.Planned!, decisive.Result!));
+        return Weigh(run, Violation.Of(planned, ofAll with { FirstFailedAt = result.FirstFailedAt })) with { Matches = all };
+    }
 
     private static Violation Weigh(RunOutcome run, Violation one)
     {

@@ -69,6 +69,7 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
     private LimitType FindType(Statistic statistic, ThresholdResult result) => result switch
     {
         { Value: null } => NeverOccurred() ? LimitType.Certain : LimitType.Amount,
+        _ when statistic.IsOfTarget => result.Value >= result.Limit ? LimitType.Certain : LimitType.Amount,
         _ when statistic.Work is not null => result.Value >= result.Limit ? LimitType.Certain : LimitType.Observation,
         { Unknown: true, IsBrokenAnyway: false } => LimitType.Amount,
         { IsTime: true } when IsUpperLimit => LimitType.Time,

@@ -45,7 +45,7 @@ internal sealed class Rules(RunOutcome run, int scenario)
 
     /// <summary>Returns whether no poll of a step got its result. A threshold on errors decides about those that timed out.</summary>
     public static bool WasNeverDone(RunOutcome run, string scenario, UnfinishedPolls polls) => polls.Done == 0
-        && (polls.TimedOut == 0 || !run.Plan.Thresholds.Any(one => one.CountsFailures && one.Step == polls.Step && one.IsAbout(scenario)));
+        && (polls.TimedOut == 0 || !run.Plan.Thresholds.Any(one => one.CountsFailures && one.Covers(polls.Step) && one.IsAbout(scenario)));
 
     private (Rule Rule, bool IsBroken)[] CheckScenario()
     {
@@ -95,6 +95,7 @@ internal sealed class Rules(RunOutcome run, int scenario)
     private static bool IsOpen(RunOutcome run, Threshold planned, ThresholdResult result) => run.Ending.Limit is null && result switch
     {
         _ when planned.Statistic.Work is not null => run.Ending.IsProvisional,
+        { Value: null } when run.Ending.IsProvisional && planned is { Statistic.IsOfTarget: true } or { IsWildcard: true } => true,
         { Value: null } => (run.EndedEarly && run.Judged.GetSpan(planned.Scenario) == TimeSpan.Zero)
             || ((run.EndedEarly || run.Ending.IsProvisional) && !StageThresholds.HasBegun(planned, run.Judged)),
         _ => run.Ending.IsProvisional && ThresholdJudge.CanStillBeReached(planned, result, run.Judged),
@@ -122,7 +123,7 @@ internal sealed class Rules(RunOutcome run, int scenario)
     // With --once, the thresholds of the test only say which failed requests are allowed.
     private bool HaveRequestsFailedOnce()
     {
-        if (run.Plan.ThresholdsBeforeOnce?.RemoveAll(threshold => threshold.Stage is not null) is not { } thresholds)
+        if (run.Plan.ThresholdsBeforeOnce?.RemoveAll(threshold => threshold.IsOfStage) is not { } thresholds)
         {
             return false;
         }

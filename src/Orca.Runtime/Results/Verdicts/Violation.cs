@@ -22,13 +22,19 @@ internal sealed record Violation(Rule Rule, string Scenario)
     /// <summary>Gets the first trouble of the drones that can have caused it, or null.</summary>
     public GeneratorTrouble? Trouble { get; init; }
 
+    /// <summary>Gets each match of a wildcard. <see cref="Planned"/> is then the one that decides.</summary>
+    public List<Violation> Matches { get; init; } = [];
+
     public bool IsInDoubt => Gap is not null || Trouble is not null;
 
     /// <summary>Gets the threshold with the subject that its result has. A name can fit both a step and an endpoint.</summary>
     public Threshold AsJudged => Planned! with { IsOfEndpoint = Result!.IsOfEndpoint };
 
-    public static Violation Of(Threshold planned, ThresholdResult result) =>
-        new(result.Passed ? Rule.ThresholdHeld : Rule.ThresholdBroken, planned.Scenario) { Planned = planned, Result = result };
+    public static Violation Of(Threshold threshold, ThresholdResult result)
+    {
+        var planned = result.Wildcard?.Planned ?? threshold;
+        return new(result.Passed ? Rule.ThresholdHeld : Rule.ThresholdBroken, planned.Scenario) { Planned = planned, Result = result };
+    }
 
     public bool Holds(double value) => ThresholdJudge.Holds(Planned!.Operator, value, Result!.Limit);
 

@@ -5,7 +5,7 @@ using Orca.Swarm;
 
 namespace Orca.Runs.Leading;
 
-/// <summary>Decides when an iterations stage ends, and who runs the iterations that a stopped drone has left.</summary>
+/// <summary>Decides when an iterations stage ends, when a follower starts, and who runs what a stopped drone has left.</summary>
 internal static class IterationRules
 {
     /// <summary>Ends a stage whose iterations all members have done, so that the next one begins. Returns null if none is.</summary>
@@ -19,15 +19,14 @@ internal static class IterationRules
 
         // The warm-up keeps its time, or it would hide later stages. A drone that doesn't hear of the end must have lost its lease by
         // the planned one.
-        var isLocal = run.LocalDrones is not null;
-        var soon = run.RunTime + (isLocal ? RunTimings.StartAheadInProcess : RunTimings.NextStageAhead);
-        var at = TimeSpan.FromTicks(Math.Max(soon.Ticks, run.Plan.WarmUp.Ticks + 1));
+        var (isLocal, soon) = (run.LocalDrones is not null, GetSoon(run));
         var heardBy = run.RunTime + (isLocal ? RunTimings.ChangeAheadInProcess : RunTimings.ChangeAhead);
         foreach (var (index, scenario) in document.Shorten(run.Plan).Scenarios.Index())
         {
             var blocks = ScenarioSchedule.GetIterationBlocks(scenario);
             var begun = blocks.Count(block => block.From <= run.RunTime);
-            if (begun > 0 && blocks[begun - 1].To is var end && end > at && end > heardBy && end < scenario.End
+            var at = TimeSpan.Max(soon, scenario.WarmUpEnd(run.Plan.WarmUp) + TimeSpan.FromTicks(1));
+            if (begun > 0 && blocks[begun - 1].To is var end && end > at && end > heardBy && (end < scenario.End || scenario.IsFollowed)
                 && document.Active.All(entry => HasDone(entry, index, begun)))
             {
                 LoadChange change = new("", scenario.Name, LoadChange.NextStage, at, document.Leader);
@@ -39,6 +38,23 @@ internal static class IterationRules
 
         bool HasDone(RosterEntry entry, int scenario, int blocks) => run.Find(entry.Member)?.Record is { BlocksDone: { } done } record
             && record.BlocksDoneAt == run.Version && done.ElementAtOrDefault(scenario) >= blocks;
+    }
+
+    /// <summary>Starts a follower whose predecessor has ended, at a whole second so that its stages fit the intervals. Or null.</summary>
+    public static Decision? StartFollower(RunStatus run)
+    {
+        if (run.Document is not { Phase: RunPhase.Running, Ended: null, EmptyFromMs: null } document
+            || run.Follower is not { Failed: null } ready)
+        {
+            return null;
+        }
+
+        var follower = run.Plan.Loads.First(one => one.Name == ready.Name);
+        var at = TimeSpan.FromSeconds(Math.Ceiling(GetSoon(run).TotalSeconds));
+        LoadChange start = new("", follower.Name, LoadChange.NextStage, at, document.Leader);
+        return follower.IsWaiting(document.StageEnds) && at < follower.StartAfter
+            ? new(document with { StageEnds = [.. document.StageEnds, start] })
+            : null;
     }
 
     /// <summary>Adds to the newest shares the iterations that their slots have left with members that leave.</summary>
@@ -59,4 +75,7 @@ internal static class IterationRules
             return share with { Leftovers = [.. Leftover.PartOf(leftovers, share.Slots.Except(before.Slots))] };
         }
     }
+
+    private static TimeSpan GetSoon(RunStatus run) =>
+        run.RunTime + (run.LocalDrones is null ? RunTimings.NextStageAhead : RunTimings.StartAheadInProcess);
 }

@@ -206,7 +206,8 @@ internal sealed partial class Leader
             return null;
         }
 
-        if (RunDecisions.Decide(await AddDronesAsync(GetStatus(), ct)) is not { } decision)
+        var status = await AddDronesAsync(GetStatus() with { Follower = _results.Ledger?.FindReadyFollower() }, ct);
+        if (RunDecisions.Decide(status) is not { } decision)
         {
             return null;
         }

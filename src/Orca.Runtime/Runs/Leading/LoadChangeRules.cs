@@ -1,4 +1,5 @@
 using Orca.Plans;
+using Orca.Plans.FileFormat;
 using Orca.Plans.Schedule;
 using Orca.Results.Text;
 using Orca.Swarm;
@@ -48,7 +49,7 @@ internal static class LoadChangeRules
             return new Problem("Someone else has just changed the load.") { Advice = "Look at the run, and try again." };
         }
 
-        var change = new LoadChange(request.Id, request.Scenario, load.Text, from, PlainText.OneLine(request.By));
+        var change = new LoadChange(request.Id, request.Scenario, load.Text, from, PlainText.OneLine(request.By)).In(plan);
         return (CheckRun(document) ?? CheckScenarios(document.Shorten(plan), change, load)) is { } problem
             ? problem
             : change;
@@ -64,15 +65,23 @@ internal static class LoadChangeRules
 
     private static Problem? CheckScenarios(RunPlan plan, LoadChange change, ManualLoad load)
     {
-        var named = plan.Scenarios.Where(scenario => change.AppliesTo(scenario.Name)).ToList();
+        var named = plan.Scenarios.Where(change.AppliesTo).ToList();
         if (named.Count == 0)
         {
             return new($"The run has no scenario '{change.Scenario}'.") { Advice = NearestName.Advice(change.Scenario, [.. plan.Scenarios.Select(scenario => scenario.Name)]) };
         }
 
+        var leftOut = named.Where(scenario => scenario.Name != change.Scenario && scenario.Share is not null)
+            .Select(scenario => WorkloadReader.FindLeftOut(scenario.Name, scenario.Share!, load.Users, "users"));
+        if (leftOut.FirstOrDefault(fault => fault is not null) is var (what, advice))
+        {
+            return new($"{what}.") { Advice = advice };
+        }
+
         return named.MaxBy(scenario => scenario.End) is { } last && last.End <= change.From
             ? new($"'{last.Name}' ends after {Figures.Clock(last.End)}, before the change could apply.")
-            : named.Where(scenario => scenario.End > change.From).Select(scenario => CheckScenario(scenario, change.From, load)).FirstOrDefault(problem => problem is not null);
+            : named.Where(scenario => scenario.End > change.From)
+                .Select(scenario => CheckScenario(scenario, change.From, change.LoadOf(scenario))).FirstOrDefault(problem => problem is not null);
     }
 
     private static Problem? CheckScenario(Scenario scenario, TimeSpan from, ManualLoad load)

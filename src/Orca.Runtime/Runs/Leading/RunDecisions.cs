@@ -21,7 +21,7 @@ internal static class RunDecisions
         RunPhase.Starting => StartLoad(run),
         RunPhase.Running or RunPhase.Draining =>
             ReassignSlots(run) ?? EndLoad(run) ?? ReplacementRules.Decide(run) ?? IterationRules.EndStage(run)
-            ?? LoadChangeRules.Decide(run) ?? Complete(run),
+            ?? IterationRules.StartFollower(run) ?? LoadChangeRules.Decide(run) ?? Complete(run),
         _ => null,
     };
 
@@ -326,6 +326,12 @@ internal static class RunDecisions
         if (document.Ended is null && run.FailedThreshold is { } threshold)
         {
             return new(End(document, run, new(0, $"{threshold} failed, which ends the load.", ByThreshold: true)));
+        }
+
+        if (document.Ended is null && run.Follower is { Failed: { } failed } follower)
+        {
+            var why = $"'{failed}' broke a limit on errors, so '{follower.Name}' doesn't start.";
+            return new(End(document, run, new(0, why, ByThreshold: true)));
         }
 
         if (document.Phase != RunPhase.Running)

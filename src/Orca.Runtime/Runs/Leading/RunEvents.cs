@@ -146,10 +146,20 @@ internal static class RunEvents
                 $"The lost slots go to {drones} from run time {from:0.0} s on (epoch {shares.Key}).");
         }
 
-        foreach (var end in document.StageEnds)
+        foreach (var (index, end) in document.StageEnds.Index())
         {
-            yield return Create(RunEventKind.Phase, "stage-ended",
-                $"The iterations of '{end.Scenario}' are done; its next stage begins at run time {end.From.TotalSeconds:0.0#} s.");
+            var scenario = run.Plan.Scenarios.Concat(run.Plan.Loads).FirstOrDefault(one => one.Name == end.Scenario);
+            var at = $"at run time {end.From.TotalSeconds:0.0#} s";
+            if (scenario?.IsWaiting(document.StageEnds[..index]) == true)
+            {
+                yield return Create(RunEventKind.Phase, "follower-started",
+                    $"'{scenario.Follows}' has ended; '{end.Scenario}' starts {at}.");
+            }
+            else if (scenario?.After(document.StageEnds[..(index + 1)]).End != end.From)
+            {
+                yield return Create(RunEventKind.Phase, "stage-ended",
+                    $"The iterations of '{end.Scenario}' are done; its next stage begins {at}.");
+            }
         }
 
         foreach (var (index, change) in document.Changes.Index())

@@ -87,7 +87,8 @@ internal sealed class RunFollower : IAsyncDisposable
             // The run may have ended hours ago.
             ending = RunOutline.End(_options, _plan!, last, _view, elapsed);
             var work = _plan!.Traces is { PerEndpoint: true } ? await _results.ReadWorkAsync(ct) : null;
-            ending = ending with { EndTime = now - elapsed + ending.RunTime, Work = work };
+            var readings = _plan.Thresholds.Any(one => one.Statistic.IsOfTarget) ? await _results.ReadStoredTargetAsync(ct) : null;
+            ending = ending with { EndTime = now - elapsed + ending.RunTime, Work = work, TargetReadings = readings };
         }
         else
         {

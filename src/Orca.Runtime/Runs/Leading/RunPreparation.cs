@@ -103,7 +103,9 @@ internal sealed class RunPreparation(PackageResolver resolver, PackageInstaller 
     private static ImmutableArray<Problem> CheckOverrides(RunRequest request) => request.Overrides.Count == 0
         ? []
         : [.. PlanFile.Read([new("any plan", """{ "scenarios": { "any": { "load": [ { "users": 1, "for": "24h" } ] } } }"""), .. request.Overrides], new()).Problems
-            .Where(problem => problem.Where is { } path && !path.StartsWith("scenarios", StringComparison.Ordinal) && !path.StartsWith("thresholds", StringComparison.Ordinal))];
+            .Where(problem => problem.Where is { } path && !path.StartsWith("scenarios", StringComparison.Ordinal)
+                && !path.StartsWith("thresholds", StringComparison.Ordinal))
+            .Where(problem => !problem.Where!.StartsWith(Scenario.WorkloadName, StringComparison.Ordinal))];
 
     /// <summary>Reads a plan file with its environment and overrides only; it doesn't have to name a package.</summary>
     public static Outcome<RunPlan> ReadPlan(RunRequest request)

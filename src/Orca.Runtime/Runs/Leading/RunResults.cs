@@ -15,6 +15,7 @@ namespace Orca.Runs.Leading;
 internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
 {
     private const string WorkEntry = "work";
+    private const string TargetEntry = "target";
 
     // Redis and its client each keep a whole answer in memory, and a snapshot can have 100 KB.
     private const int SnapshotsPerRead = 50;
@@ -210,6 +211,7 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         _last = _saved.IsLarge ? _ledger!.CreateCheckpoint() : null;
         var load = _ledger!.EndLoad(ending);
         var counts = ending.Work ?? await CountAsync(load, ct);
+        load = load with { Ending = load.Ending with { TargetReadings = ending.TargetReadings ?? await ReadTargetAsync(load, ct) } };
         return await _sinks.StoreAsync(_ledger.Complete(load, counts), ct);
     }
 
@@ -218,6 +220,13 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         (await options.Store.ReadAsync(_log, [WorkEntry], ct)).TryGet(out var entries, out _)
             && entries.TryGetValue(WorkEntry, out var entry)
             ? StoredResults.DecodeWork(entry.Value)
+            : null;
+
+    /// <summary>Does the same for what the leader has read of the target's metrics.</summary>
+    public async Task<TargetReading[]?> ReadStoredTargetAsync(CancellationToken ct) =>
+        (await options.Store.ReadAsync(_log, [TargetEntry], ct)).TryGet(out var entries, out _)
+            && entries.TryGetValue(TargetEntry, out var entry) && StoredResults.DecodeReadings(entry.Value).TryGet(out var readings, out _)
+            ? readings
             : null;
 
     /// <summary>Sends the report to all sinks and waits for them. Returns their problems.</summary>
@@ -250,6 +259,27 @@ internal sealed class RunResults(LeaderOptions options) : IAsyncDisposable
         Register entry = new(WorkEntry, RunVersion.Count(_version, 1), StoredResults.Encode(counts));
         await options.Store.PutAsync(_log, [entry], [], null, ct);
         return counts;
+    }
+
+    // If a source fails, the intervals tell what it had measured until then.
+    private async Task<TargetReading[]?> ReadTargetAsync(EndedLoad load, CancellationToken ct)
+    {
+        try
+        {
+            if (!load.Ending.Started || _relay is null || await _relay.ReadTargetAsync(load, ct) is not { } readings)
+            {
+                return null;
+            }
+
+            Register entry = new(TargetEntry, RunVersion.Count(_version, 1), StoredResults.Encode(readings));
+            await options.Store.PutAsync(_log, [entry], [], null, ct);
+            return readings;
+        }
+        catch (Exception error) when (!ct.IsCancellationRequested)
+        {
+            Note(RunEventKind.Warning, "series-failed", $"Reading the target's metrics failed: {error.GetType().Name}: {error.Message}");
+            return null;
+        }
     }
 
     private async Task PublishSeriesAsync(TimeSpan runTime, TimeSpan end, CancellationToken ct)

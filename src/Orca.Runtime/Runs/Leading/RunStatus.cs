@@ -1,5 +1,6 @@
 using Orca.Plans;
 using Orca.Results;
+using Orca.Results.Verdicts;
 using Orca.Swarm;
 
 namespace Orca.Runs.Leading;
@@ -67,6 +68,9 @@ internal sealed record RunStatus
 
     /// <summary>The threshold that ends the load because it failed, or null.</summary>
     public string? FailedThreshold { get; init; }
+
+    /// <summary>A follower whose predecessor has ended, or null.</summary>
+    public ReadyFollower? Follower { get; init; }
 
     public bool IsTargetUnreachable { get; init; }
 

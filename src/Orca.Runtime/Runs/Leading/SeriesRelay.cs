@@ -55,6 +55,21 @@ internal sealed class SeriesRelay(LeaderOptions options, RunLedger ledger, TimeS
         return failures;
     }
 
+    /// <summary>Lets the sources of the target's metrics finish, and reads their thresholds. Null if there are none of either.</summary>
+    public async Task<TargetReading[]?> ReadTargetAsync(EndedLoad load, CancellationToken ct)
+    {
+        var sources = _sources.OfType<ITargetSource>().ToList();
+        List<SeriesValue> after = [];
+        foreach (var source in sources)
+        {
+            after.AddRange(await source.CompleteAsync(load, ct));
+        }
+
+        return sources.Count > 0 && load.Plan.Thresholds.Any(threshold => threshold.Statistic.IsOfTarget)
+            ? TargetReadings.Read(ledger.GetWork(load), sources, [.. after])
+            : null;
+    }
+
     /// <summary>Reads the samples that the leader has published since the last call.</summary>
     public async Task FollowAsync(CancellationToken ct)
     {

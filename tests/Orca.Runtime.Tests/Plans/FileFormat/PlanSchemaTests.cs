@@ -69,7 +69,7 @@ public sealed class PlanSchemaTests
         Assert.Equal(PlanLimits.MaxUsers, definitions.GetProperty("users").GetProperty("maximum").GetInt32());
         Assert.Equal(PlanLimits.MaxRate, definitions.GetProperty("rate").GetProperty("maximum").GetDecimal());
         Assert.Equal(PlanLimits.MaxRateUsers, definitions.GetProperty("scenario").GetProperty("properties").GetProperty("maxUsers").GetProperty("maximum").GetInt32());
-        Assert.Equal(PlanLimits.MaxStages, definitions.GetProperty("scenario").GetProperty("properties").GetProperty("load").GetProperty("maxItems").GetInt32());
+        Assert.Equal(PlanLimits.MaxStages, definitions.GetProperty("load").GetProperty("maxItems").GetInt32());
         Assert.Equal(PlanLimits.MaxScenarios, Schema.GetProperty("properties").GetProperty("scenarios").GetProperty("maxProperties").GetInt32());
         Assert.Equal(PlanLimits.MaxThresholds, Schema.GetProperty("properties").GetProperty("thresholds").GetProperty("maxItems").GetInt32());
         Assert.Equal(PlanLimits.MaxNameLength, definitions.GetProperty("name").GetProperty("maxLength").GetInt32());

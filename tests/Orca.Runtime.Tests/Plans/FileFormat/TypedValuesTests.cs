@@ -11,7 +11,7 @@ namespace Orca.Tests.Plans.FileFormat;
 public sealed class TypedValuesTests
 {
     [Theory]
-    [InlineData("""{ "rate": "100/min", "for": "5 min", "arrivals": "Poisson" }""", """{ "rate": 1.666667, "for": "5m", "arrivals": "poisson" }""")]
+    [InlineData("""{ "rate": "100/min", "for": "5 min", "arrivals": "Poisson" }""", """{ "rate": "100/m", "for": "5m", "arrivals": "poisson" }""")]
     [InlineData("""{ "rate": 1.6666666667, "to": "2,5", "for": "1m 30S" }""", """{ "rate": 1.666667, "to": 2.5, "for": "90s" }""")]
     [InlineData("""{ "users": "1,000", "for": "1.00:00:00" }""", """{ "users": 1000, "for": "24h" }""")]
     public void Read_Stage_EqualsTheUsualForm(string typed, string usual) => Assert.Equal(PlanFile.Write(Plan(WithStage(usual))), PlanFile.Write(Plan(WithStage(typed))));
@@ -36,7 +36,7 @@ public sealed class TypedValuesTests
     {
         Assert.True(ThresholdText.Parse(usual).TryGet(out var expected, out _));
         Assert.True(ThresholdText.Parse(typed).TryGet(out var actual, out _));
-        Assert.Equal(expected with { Text = typed }, actual);
+        Assert.Equal(expected with { Text = typed, RateUnit = typed.EndsWith("/min", StringComparison.Ordinal) ? "min" : null }, actual);
     }
 
     [Theory]

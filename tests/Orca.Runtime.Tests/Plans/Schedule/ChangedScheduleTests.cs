@@ -8,7 +8,7 @@ public sealed class ChangedScheduleTests
 {
     [Theory]
     [InlineData("800/s", "800/s")]
-    [InlineData(" 90/min ", "1.5/s")]
+    [InlineData(" 90/min ", "90/min")]
     [InlineData("200 Users", "200 users")]
     [InlineData("1users", "1 user")]
     [InlineData("0/s", "pause")]

@@ -8,7 +8,7 @@ namespace Orca.Outputs.Files.Page;
 /// <summary>Writes a title, a description, and a table for each chart. The script draws the charts.</summary>
 internal static class ChartsPart
 {
-    private const int MaxTargetCharts = 3;
+    private const int UsualTargetCharts = 3;
 
     /// <summary>Writes the charts of the first screen, which lie below each other on one time axis.</summary>
     public static void WriteFirst(RunReport report, Markup page, PageExtras extras)
@@ -45,7 +45,8 @@ internal static class ChartsPart
             SeriesFigure(page, RunSeries.Locations, "Locations");
         }
 
-        for (var i = 0; i < Math.Min(PageSeries.CountNames(report).GetValueOrDefault(RunSeries.Target), MaxTargetCharts); i++)
+        var wanted = Math.Max(UsualTargetCharts, PageSeries.ListOwnMetrics(report).Count);
+        for (var i = 0; i < Math.Min(PageSeries.CountNames(report).GetValueOrDefault(RunSeries.Target), wanted); i++)
         {
             SeriesFigure(page, RunSeries.Target, "Target", place: i);
         }

@@ -57,7 +57,7 @@ internal static class PageData
     /// <summary>Gets the thresholds that limit the times of a scenario or step.</summary>
     private static IEnumerable<ThresholdResult> GetLimits(RunReport report, string scenario, string? step = null) => report.Thresholds.Where(result =>
         result.Unit == "ms" && (result.Step ?? step) == step && ThresholdText.Parse(result.Text).TryGet(out var threshold, out _)
-        && threshold.Scenario == scenario && threshold.Step == step && threshold is { Stage: null, Location: null }
+        && threshold.Scenario == scenario && threshold.Step == step && threshold is { IsOfStage: false, Location: null }
         && StatisticText.IsTime(threshold.Statistic) && threshold.Statistic is { OfService: false, Of: null, OfRequests: null });
 
     private static void WriteLimits(Utf8JsonWriter json, IEnumerable<ThresholdResult> limits)

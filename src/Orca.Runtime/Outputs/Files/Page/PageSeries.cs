@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Orca.Plans.FileFormat;
 using Orca.Results;
 using Orca.Results.Series;
 
@@ -20,6 +21,16 @@ internal static class PageSeries
         .CountBy(value => value.Group, StringComparer.Ordinal)
         .ToDictionary(StringComparer.Ordinal);
 
+    /// <summary>Lists the target's metrics that the plan names: those of its thresholds first.</summary>
+    public static List<string> ListOwnMetrics(RunReport report)
+    {
+        var limited = report.Thresholds.Where(threshold => threshold.Text.Contains("target.", StringComparison.OrdinalIgnoreCase))
+            .Select(threshold => ThresholdText.Parse(threshold.Text).TryGet(out var planned, out _) ? planned.Statistic : null)
+            .Where(statistic => statistic is { IsOfTarget: true }).Select(statistic => statistic!.Name!);
+        var queries = report.Plan.Member("targetMetrics") is { ValueKind: JsonValueKind.Object } all ? all.EnumerateObject().ToList() : [];
+        return [.. limited.Union(queries.Select(query => query.Name))];
+    }
+
     public static void Write(RunReport report, List<RunInterval> intervals, Utf8JsonWriter json)
     {
         var shown = report.Drones.OrderByDescending(drone => drone.Lost)
@@ -31,7 +42,7 @@ internal static class PageSeries
         WriteTexts(json, "lost", report.Drones.Where(drone => drone.Lost).Select(drone => drone.Id));
         var failing = report.Scenarios.SelectMany(scenario => scenario.Measured.Checks).Where(check => check.Failed > 0);
         var ofCauses = report.Diagnosis?.Causes.SelectMany(cause => cause.Series) ?? [];
-        WriteTexts(json, "first", [.. ofCauses, .. failing.Select(check => check.Name)]);
+        WriteTexts(json, "first", [.. ListOwnMetrics(report), .. ofCauses, .. failing.Select(check => check.Name)]);
         json.WriteStartArray("lines");
         foreach (var (series, values) in lines.Values)
         {

@@ -54,9 +54,11 @@ internal static class PageTimeline
 
     private static void WriteBands(RunReport report, List<RunInterval> intervals, Utf8JsonWriter json)
     {
-        if (report.WarmUp > TimeSpan.Zero)
+        var periods = report.Scenarios.Select(scenario => scenario.Period).DefaultIfEmpty();
+        var warmUps = periods.Select(period => (From: period?.From ?? TimeSpan.Zero, To: period?.MeasuredFrom ?? report.WarmUp));
+        foreach (var (from, to) in warmUps.Where(warmUp => warmUp.From < warmUp.To).Distinct())
         {
-            Band("warmUp", TimeSpan.Zero, report.WarmUp, "warm-up", "excluded from metrics and thresholds");
+            Band("warmUp", from, to, "warm-up", "excluded from metrics and thresholds");
         }
 
         foreach (var reason in report.Reasons)
@@ -91,39 +93,32 @@ internal static class PageTimeline
         }
     }
 
-    /// <summary>Writes the stages of the plan in the report with the changes below them, and ignores what it can't read.</summary>
+    /// <summary>Writes the stages of the plan in the report, with the changes below them. The workload has one lane.</summary>
     private static void WriteStages(RunReport report, Utf8JsonWriter json)
     {
-        var (plan, changes) = (report.Plan, report.LoadChanges);
-        if (plan.ValueKind != JsonValueKind.Object || !plan.TryGetProperty("scenarios", out var scenarios) || scenarios.ValueKind != JsonValueKind.Object)
+        if (!PlanFile.ReadOfReport(report.Plan).TryGet(out var plan, out _))
         {
             return;
         }
 
-        foreach (var scenario in scenarios.EnumerateObject())
+        foreach (var owner in plan.Loads.OrderBy(one => one.Follows is null ? TimeSpan.Zero : one.StartAfter))
         {
-            if (scenario.Value.ValueKind != JsonValueKind.Object || !scenario.Value.TryGetProperty("load", out var load) || load.ValueKind != JsonValueKind.Array)
-            {
-                continue;
-            }
+            var scenarios = plan.FindAll(owner.Name).ToList();
+            var measured = report.Scenarios.FirstOrDefault(one => one.Name == scenarios[0].Name);
+            var (at, end) = (measured?.Period?.From ?? owner.StartAfter, measured?.Period?.To ?? TimeSpan.MaxValue);
+            List<LaneItem> stages = [.. owner.Load.Select(stage => new LaneItem(KindOf(stage), Label(stage), at, at += stage.Duration))];
+            MoveUp(stages, measured?.Stages ?? []);
+            stages[^1] = stages[^1] with { To = end = TimeSpan.Min(end, stages[^1].To) };
+            WriteLane(owner.Name, stages, json);
 
-            List<LaneItem> stages = [];
-            var at = GetDuration(scenario.Value, "startAfter") ?? TimeSpan.Zero;
-            foreach (var stage in load.EnumerateArray())
+            var own = report.LoadChanges.Where(change => scenarios.Exists(change.AppliesTo) && change.From < end).ToList();
+            var held = own.Select((change, i) => new LaneItem(
+                change.Load == ManualLoad.Pause ? "pause" : "changed",
+                change.AppliesTo(owner) ? change.Load : $"{change.Scenario}: {change.Load}",
+                TimeSpan.Max(change.From, stages[0].From),
+                i + 1 < own.Count ? own[i + 1].From : end));
+            if (own.Count > 0)
             {
-                var length = GetDuration(stage, "for") ?? GetDuration(stage, "pause") ?? TimeSpan.Zero;
-                var (kind, label) = GetLabel(stage);
-                stages.Add(new(kind, label, at, at + length));
-                at += length;
-            }
-
-            MoveUp(stages, report.Scenarios.FirstOrDefault(one => one.Name == scenario.Name)?.Stages ?? []);
-            at = stages is [.., var last] ? last.To : at;
-            WriteLane(scenario.Name, stages, json);
-            if (stages is [var first, ..] && changes.Where(change => change.AppliesTo(scenario.Name) && change.From < at).ToList() is [_, ..] own)
-            {
-                var held = own.Select((change, i) => new LaneItem(
-                    change.Load == ManualLoad.Pause ? "pause" : "changed", change.Load, change.From > first.From ? change.From : first.From, i + 1 < own.Count ? own[i + 1].From : at));
                 WriteLane("by hand", held.Where(item => item.From < item.To), json);
             }
         }
@@ -162,44 +157,10 @@ internal static class PageTimeline
         json.WriteEndObject();
     }
 
-    private static (string Kind, string Label) GetLabel(JsonElement stage)
-    {
-        var to = GetNumber(stage, "to");
-        if (GetNumber(stage, "rate") is { } rate)
-        {
-            return ("rate", (to is { } end ? $"{Figures.Number(rate)} → {Figures.Number(end)}" : Figures.Number(rate)) + "/s");
-        }
+    private static string KindOf(LoadStage stage) =>
+        stage switch { RateStage => "rate", UsersStage => "users", IterationsStage => "iterations", _ => "pause" };
 
-        if (GetNumber(stage, "iterations") is { } iterations)
-        {
-            return ("iterations", Figures.Count(Figures.Number(iterations), "iteration"));
-        }
-
-        return GetNumber(stage, "users") is { } users
-            ? ("users", (to is { } last ? $"{Figures.Number(users)} → {Figures.Number(last)}" : Figures.Number(users)) + " users")
-            : ("pause", "pause");
-    }
-
-    private static double? GetNumber(JsonElement stage, string name)
-    {
-        if (stage.ValueKind != JsonValueKind.Object || !stage.TryGetProperty(name, out var value))
-        {
-            return null;
-        }
-
-        // A rate is a number, or text with a unit.
-        return value.ValueKind switch
-        {
-            JsonValueKind.Number => value.GetDouble(),
-            JsonValueKind.String when double.TryParse(value.GetString()!.Split('/')[0], System.Globalization.CultureInfo.InvariantCulture, out var rate) => rate,
-            _ => null,
-        };
-    }
-
-    private static TimeSpan? GetDuration(JsonElement stage, string name) =>
-        stage.ValueKind == JsonValueKind.Object && stage.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String && DurationText.TryParse(value.GetString(), out var length)
-            ? length
-            : null;
+    private static string Label(LoadStage stage) => (stage.Name is null ? "" : $"{stage.Name}: ") + WorkText.SayLoad(stage, between: "→");
 
     private sealed record LaneItem(string Kind, string Label, TimeSpan From, TimeSpan To);
 }

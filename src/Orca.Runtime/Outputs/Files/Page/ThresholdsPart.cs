@@ -17,8 +17,9 @@ internal static class ThresholdsPart
         }
 
         // On a live page, they keep their places.
+        var rows = report.Thresholds.SelectMany(threshold => isLive ? [threshold] : threshold.Rows);
         page.Add($"<section class=\"limits\" aria-label=\"Thresholds\"><h2 class=\"full\">Thresholds</h2>");
-        foreach (var threshold in report.Thresholds.OrderBy(threshold => !isLive && threshold.Passed))
+        foreach (var threshold in rows.OrderBy(threshold => !isLive && threshold.Passed))
         {
             Write(threshold, report, page, isLive);
         }
@@ -71,6 +72,7 @@ internal static class ThresholdsPart
         {
             _ when threshold.Statistic.OfRequests is not null => "requests",
             null => "iterations",
+            _ when threshold.IsOfEachStep => "runs of each step and endpoint",
             var name when work.Exists(one => one.Steps.Any(step => step.Name == name)) => "runs of this step",
             var name when work.Exists(one => one.Endpoints.Any(endpoint => endpoint.Name == name)) => "requests to this endpoint",
             var name when work.Exists(one => one.OtherClients?.Any(row => row.Name == name) == true) => "requests of other clients",
@@ -84,6 +86,7 @@ internal static class ThresholdsPart
             { Of: StreamFigure.Errors } => "failed streams",
             { Of: StreamFigure.Delivery } when StatisticText.IsTime(threshold.Statistic) => "time from sender to receiver",
             { Of: not null } => "messages",
+            { IsOfTarget: true } => "a metric of the target",
             { Work: not null } => "the target's work for each request",
             { Kind: StatisticKind.Rate or StatisticKind.Count } => things,
             { Kind: StatisticKind.Errors } => $"failed {things}",
