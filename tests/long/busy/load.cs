@@ -6,7 +6,7 @@ var test = LoadTest.Create(args);
 var path = test.Parameter("path", "/wait/20");
 var computes = test.Parameter("computes", 0);
 var seconds = test.Parameter("seconds", 10);
-LoadStage load = test.Parameter("closed", false) ? Load.Users(20).For(seconds: seconds) : Load.Rate(50).For(seconds: seconds);
+Stages load = test.Parameter("closed", false) ? Load.Users(20).For(seconds: seconds) : Load.Rate(50).For(seconds: seconds);
 
 test.Scenario("get", load, async (user, ct) =>
 {
