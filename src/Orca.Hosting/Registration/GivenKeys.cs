@@ -15,7 +15,8 @@ internal static class GivenKeys
             .Where(key => key.GetValue(options) is var value && (value is ICollection items ? items.Count > 0 : Differs(value, key)))
             .Select(key => key.Name);
 
-        bool Differs(object? value, PropertyInfo key) => value is not "" && !Equals(value, key.GetValue(defaults));
+        bool Differs(object? value, PropertyInfo key) =>
+            value is PrometheusOptions server ? server.IsSet : value is not "" && !Equals(value, key.GetValue(defaults));
     }
 
     /// <summary>Lists the keys of a part of the configuration, such as <c>Redis</c>, that have a value.</summary>
@@ -25,6 +26,7 @@ internal static class GivenKeys
     /// <summary>Describes each value that .NET skips when it binds options, because its key has too few or too many parts.</summary>
     public static IEnumerable<string> FindMisshapen<TOptions>(IConfigurationSection section) =>
         from key in typeof(TOptions).GetProperties()
+        where key.PropertyType != typeof(PrometheusOptions)
         let item = key.PropertyType.IsInterface ? NameItem(key.PropertyType) : ""
         let right = $"{section.Path}:{key.Name}{item}"
         from path in FindValues(section.GetSection(key.Name))

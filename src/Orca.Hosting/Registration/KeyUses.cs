@@ -13,7 +13,7 @@ internal static class KeyUses
     private static readonly Need[] Needs =
     [
         new("Out Diagnose CountWork DiagnoseProcesses DiagnoseRedis DiagnoseOtlp DiagnoseOtlpToken", host => host.Leads, NoStart),
-        new("Mode RunId Console Once Verbose MaxRuns HandOverRuns QueueTimeout Elasticsearch", host => host.Leads, NoStart),
+        new("Mode RunId Console Once Verbose MaxRuns HandOverRuns QueueTimeout Elasticsearch Prometheus", host => host.Leads, NoStart),
         new("Package Version Plan Environment Set SendPackages Once", host => host.Starts, NoStart),
         new("Package Version Plan Mode RunId", host => host.IsLeader, "each request names its own run"),
         new("Console Once Verbose", host => host.IsLeader, "a runner doesn't write to the console"),

@@ -44,6 +44,7 @@ internal sealed class UnusedKeysService(
         [
             .. GivenKeys.FindMisshapen<OrcaOptions>(section),
             .. GivenKeys.FindMisshapen<RedisOptions>(section.GetSection("Redis")),
+            .. GivenKeys.FindMisshapen<PrometheusOptions>(section.GetSection(nameof(OrcaOptions.Prometheus))),
             .. KeyUses.FindUnused(keys, new(services, options)),
         ];
     }

@@ -14,6 +14,9 @@ internal static class RateUnit
         ? Array.Find(Units, known => known.Seconds == time.TotalSeconds).Name
         : null;
 
+    /// <summary>Returns the unit of the longest rate stage.</summary>
+    public static string? Of(IEnumerable<LoadStage> stages) => stages.OfType<RateStage>().MaxBy(stage => stage.Duration)?.Unit;
+
     public static int SecondsOf(string? unit) => Math.Max(1, Array.Find(Units, known => known.Name == unit).Seconds);
 
     /// <summary>Returns the shortest number that means a rate in a unit: 0.027778/s are 100/h, not 100.0008.</summary>

@@ -89,7 +89,7 @@ public sealed record RunPlan
     internal TimeSpan ExpectedDuration => ScenarioOrder.Expect(this, []).Duration;
 
     /// <summary>Gets the <see cref="Plans.RateUnit"/> of the longest rate stage.</summary>
-    internal string? RateUnit => Loads.SelectMany(one => one.Load).OfType<RateStage>().MaxBy(stage => stage.Duration)?.Unit;
+    internal string? RateUnit => Plans.RateUnit.Of(Loads.SelectMany(one => one.Load));
 
     /// <summary>Gets the total if all load is a number of iterations, so that <see cref="Duration"/> is only a limit.</summary>
     internal long? Iterations => Scenarios.All(scenario => scenario.Load.All(stage => stage is IterationsStage || !stage.HasLoad))

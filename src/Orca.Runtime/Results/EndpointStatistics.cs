@@ -88,6 +88,9 @@ public sealed record EndpointStatistics
             ],
         };
     }
+
+    /// <summary>Gets the <see cref="ScenarioReport.RateUnit"/> in a list of all scenarios' endpoints. Not stored.</summary>
+    internal string? RateUnit { get; init; }
 }
 
 /// <summary>One of the slowest requests of an endpoint.</summary>

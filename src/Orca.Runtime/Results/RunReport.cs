@@ -258,6 +258,9 @@ public sealed record ScenarioReport
     /// <summary>Gets when it ran, if it follows another scenario or is followed; otherwise <see langword="null"/>.</summary>
     public ScenarioPeriod? Period { get; init; }
 
+    /// <summary>Gets the unit in which the plan has its rate, as <see cref="RunReport.RateUnit"/>.</summary>
+    public string? RateUnit { get; init; }
+
     /// <summary>Gets the figures of the scenario, excluding the warm-up.</summary>
     public required WorkStatistics Measured { get; init; }
 

@@ -57,6 +57,7 @@ public sealed class EveryKeyTests
         new("DiagnoseRedis=a:b:c:probe", "DiagnoseRedis"),
         new("DiagnoseOtlp=ENDPOINT", "listen|in use"),
         new("DiagnoseOtlpToken=short DiagnoseOtlp=CLOSED", "at least 16"),
+        new("Prometheus:Url=probe", "isn't the address of Prometheus"),
         new("WatchedProcesses:1=probe-watched", "probe-watched"),
         new("AllowLeakTests=true", "Looking for leaks"),
         new("AllowedPackages:0=Probe.Other", @"AllowedPackages \(Probe\.Other\)"),

@@ -37,6 +37,7 @@ public sealed class EveryOptionTests
         new("--iterations 11", "\"iterations\": ?11,", "counted"),
         new("--drones 2 --verbose", "drone-2|2 drones", "counted"),
         new("--open", "Can't open", "counted"),
+        new("--prometheus TARGET/probe-prometheus --set targetMetrics.up=up", "/probe-prometheus"),
         new("--kibana TARGET/probe-kibana", "/probe-kibana", "counted"),
         new("--json --swarm Probe!", "\"exitCode\""),
         new("--quiet", @"\A(?!.*(Searching|Looking for|drop\+miss)).*exit code"),

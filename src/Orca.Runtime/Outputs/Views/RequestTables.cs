@@ -23,7 +23,7 @@ internal static class RequestTables
             new("responses", endpoint => Responses(endpoint.Http), Priority.PageOnly),
             new("count", endpoint => Cell.Count(endpoint.Http.Requests)) { Width = 11 },
             new("failed", endpoint => Cell.Failures(endpoint.Http.Failed), Priority.High) { Width = 9 },
-            new("rate", endpoint => Cell.Rate(endpoint.Rate, report.RateUnit), Priority.Low) { Width = 11 },
+            new("rate", endpoint => Cell.Rate(endpoint.Rate, endpoint.RateUnit), Priority.Low) { Width = 11 },
             Time("p50", 50, endpoint => endpoint.Times?.P50, Priority.Low),
             Time("p95", 95, endpoint => endpoint.Times?.P95, Priority.Always),
             Time("p99", 99, endpoint => endpoint.Times?.P99, Priority.Always),

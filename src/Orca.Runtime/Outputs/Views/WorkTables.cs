@@ -33,7 +33,12 @@ internal static class WorkTables
 
     private static Table Create(string title, RunReport report, Func<ScenarioReport, WorkStatistics?> getWork)
     {
-        var rows = report.Scenarios.SelectMany(scenario => getWork(scenario) is { } work ? ListRows(scenario.Name, work) : []).ToList();
+        List<Row> rows =
+        [
+            .. from scenario in report.Scenarios
+               from row in getWork(scenario) is { } work ? ListRows(scenario.Name, work) : []
+               select row with { RateUnit = scenario.RateUnit },
+        ];
         var all = rows.Select(row => row.Times).OfType<TimeStatistics>().DefaultIfEmpty(new()).ToList();
         var plot = new RangePlot(all.Min(times => times.P50), all.Max(times => times.P99));
         return Table.Of(title, rows,
@@ -42,7 +47,7 @@ internal static class WorkTables
             new("count", row => Cell.Count(row.Count)) { Width = 11 },
             new("failed", row => Cell.Failures(row.Failed), Priority.High) { Width = 9 },
             new("failed %", row => Cell.Share(row.Failed, row.Count) with { Tone = Cell.Failures(row.Failed).Tone }, Priority.PageOnly),
-            new("rate", row => Cell.Rate(row.Rate, report.RateUnit), Priority.Low) { Width = 11 },
+            new("rate", row => Cell.Rate(row.Rate, row.RateUnit), Priority.Low) { Width = 11 },
             new("p50 – p95 – p99", row => row.Times is null ? null : new("") { Html = plot.Draw(row.Times) }, Priority.PageOnly),
             Time("min", 0, times => times.Min, Priority.PageOnly),
             Time("mean", 0, times => times.Mean, Priority.PageOnly),
@@ -83,5 +88,8 @@ internal static class WorkTables
     }
 
     private sealed record Row(
-        RowKind Kind, string Name, long Count, long Failed, double Rate, TimeStatistics? Times, double Known, ShownIn For = ShownIn.All);
+        RowKind Kind, string Name, long Count, long Failed, double Rate, TimeStatistics? Times, double Known, ShownIn For = ShownIn.All)
+    {
+        public string? RateUnit { get; init; }
+    }
 }

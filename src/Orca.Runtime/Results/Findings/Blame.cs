@@ -59,6 +59,7 @@ internal sealed class Blame(RunOutcome run)
         finding = finding with { Severity = Severity.Invalid };
         return (violation.Trouble, violation.Gap) switch
         {
+            (_, DataGap.MissingSamples) => finding with { Advice = ThresholdAdvice.ForMissingSamples(violation.Planned!, run.Plan) },
             (GeneratorTrouble.OutOfResource, _) => finding with { Cause = InvalidCause.Generator, Limit = LimitOwner.Generator },
             (GeneratorTrouble.CutOff, _) when DroneRules.FindCutOff(run, violation).First() is var trouble =>
                 finding with { Drones = DronesOf(violation), Cause = trouble.Cause, Advice = trouble.Advice },
@@ -69,7 +70,6 @@ internal sealed class Blame(RunOutcome run)
             (_, DataGap.StarvedUsers) => Because(finding, LateDrones.Of(run)),
             (_, DataGap.LostRows) => Because(finding, LostDrones.Of(run)),
             (_, DataGap.StageInWarmUp) => finding with { Advice = new("shorten-warm-up", "Shorten the warm-up, or name a later stage.") },
-            (_, DataGap.MissingSamples) => finding with { Advice = ThresholdAdvice.ForMissingSamples(violation.Planned!, run.Plan) },
             (_, DataGap.Clocks) =>
                 finding with { Advice = new("use-one-clock", "Use one drone, or a Redis that is nearer to the drones.") },
             (_, DataGap.TooManySenders) => finding with { Advice = new("fewer-senders", "Let fewer users stamp their messages.") },

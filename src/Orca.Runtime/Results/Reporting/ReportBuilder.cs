@@ -125,6 +125,7 @@ internal static class ReportBuilder
         Name = scenario.Name,
         Test = scenario.Test,
         Period = WorkloadFigures.FindPeriod(run, index),
+        RateUnit = Plans.RateUnit.Of(scenario.Load),
         Measured = WithTraceLinks(BuildMeasured(run.Judged, scenario.Name), run.Plan),
         WarmUp = scenario.WarmUpEnd(run.Plan.WarmUp) > TimeSpan.Zero
             ? WorkStatistics.Create(run.Totals.WarmUp[index], GetWarmUpSpan(run, index), withSteps: true)

@@ -20,7 +20,8 @@ internal static class RequestText
     {
         var endpoints = (from scenario in report.Scenarios
                          from endpoint in list(scenario.Measured)
-                         select report.Scenarios.Length == 1 ? endpoint : endpoint with { Name = $"{scenario.Name}: {endpoint.Name}" })
+                         let name = report.Scenarios.Length == 1 ? endpoint.Name : $"{scenario.Name}: {endpoint.Name}"
+                         select endpoint with { Name = name, RateUnit = scenario.RateUnit })
             .ToList();
         return [.. endpoints.OrderByDescending(endpoint => GetRankingTime(endpoint, endpoints.Count).Value)];
     }
