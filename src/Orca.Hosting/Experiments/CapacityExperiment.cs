@@ -26,19 +26,11 @@ internal sealed record CapacityExperiment(string? Until, string? Scenario, decim
         }
 
         var trials = new SearchTrials(plan, rules, search);
-        if (rules.CreatePreparation(plan) is { } preparation)
+        if (rules.CreatePreparation(plan) is { } first
+            && await Preparation.RunAsync(spec with { Plan = first, Rows = trials.Rows }, run, output, folder, trials.SkipRowsOf)
+                .ConfigureAwait(false) is { } end)
         {
-            output.WriteLine($"Running '{rules.Scenario.Follows}' once, before the trials");
-            var before = spec with { Plan = preparation, Rows = trials.Rows };
-            var prepared = await run(before, Path.Combine(folder, "before")).ConfigureAwait(false);
-            if (prepared.Report is not { Verdict: Verdict.Passed } passed)
-            {
-                Problem? failure =
-                    prepared.Report is { } failed ? new($"'{rules.Scenario.Follows}' didn't pass. {failed.Sentence}") : null;
-                return failure is null ? output.GiveUp(folder, prepared.ExitCode) : new(prepared.ExitCode, null, [failure]);
-            }
-
-            trials.SkipRowsOf(passed);
+            return end;
         }
 
         var range = $"from {Show(search.From)} up to {Show(search.Max)}";

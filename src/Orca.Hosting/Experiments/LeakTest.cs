@@ -55,6 +55,13 @@ internal sealed class LeakTest(
             return new(ExitCode.BadInput, null, problems);
         }
 
+        if (obstacle is null && _load.CreatePreparation() is { } first
+            && await Preparation.RunAsync(spec with { Plan = first, Rows = _load.Rows }, run, output, folder, _load.SkipRowsOf)
+                .ConfigureAwait(false) is { } end)
+        {
+            return end;
+        }
+
         _report = _report with { Services = [.. _heaps.Select(heap => heap.Service)] };
         obstacle ??= await RunRoundsAsync(probe, next => run(next, Path.Combine(folder, "rounds"))).ConfigureAwait(false);
         if (_stopped is { } exitCode && _search.Rounds is [])

@@ -66,7 +66,7 @@ internal sealed class RunLauncher(
         LoadTestResult? result = null;
         var written = new WrittenFiles();
         FilesSink? files = null;
-        var prometheus = options.Prometheus.IsSet && !settings.Once ? new PrometheusSource(options.Prometheus, clock) : null;
+        var prometheus = options.Prometheus.IsSet && !settings.Once ? new PrometheusSource(options.Prometheus, clock, run.Stopping) : null;
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }

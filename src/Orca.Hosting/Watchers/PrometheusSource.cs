@@ -8,7 +8,9 @@ using Orca.Swarm;
 namespace Orca.Hosting.Watchers;
 
 /// <summary>Asks Prometheus for the target metrics of one run: before it to check them, during it for charts, and after it.</summary>
-internal sealed class PrometheusSource(PrometheusOptions options, TimeProvider clock) : ITargetSource, IAsyncDisposable
+/// <remarks>A request to stop the run only ends the wait for the last scrape.</remarks>
+internal sealed class PrometheusSource(PrometheusOptions options, TimeProvider clock, CancellationToken stopping)
+    : ITargetSource, IAsyncDisposable
 {
     // Prometheus has the time of each target's last scrape in this series.
     private const string OldestScrape = "min(timestamp(up))";
@@ -55,7 +57,7 @@ internal sealed class PrometheusSource(PrometheusOptions options, TimeProvider c
         if (!(_plan = started.Plan).TargetMetrics.IsEmpty)
         {
             _samples = new(_plan);
-            _polling = new(stopping => PollAsync(started.StartTime, stopping));
+            _polling = new(ended => PollAsync(started.StartTime, ended));
         }
 
         _begun.SetResult();
@@ -190,7 +192,7 @@ internal sealed class PrometheusSource(PrometheusOptions options, TimeProvider c
         while ((await _client.QueryAsync(OldestScrape, null, ct).ConfigureAwait(false)).TryGet(out var answer, out _)
             && answer is [{ Points: [var oldest] }])
         {
-            if (oldest.Value >= end || clock.GetElapsedTime(began) > LongestScrapeWait)
+            if (oldest.Value >= end || clock.GetElapsedTime(began) > LongestScrapeWait || stopping.IsCancellationRequested)
             {
                 return true;
             }

@@ -287,8 +287,16 @@ internal sealed class LoadOverride
     // A new load has other stages. The run names the thresholds that it leaves out.
     private Outcome<PlanLayer> WithoutStageThresholds(RunPlan plan, Dictionary<string, string> settings)
     {
-        var replaced = plan.Loads.Where(one => settings.ContainsKey($"{PathOf(one, plan)}.load")).SelectMany(one => plan.FindAll(one.Name))
-            .ToList();
+        var loads = plan.Loads.Where(one => settings.ContainsKey($"{PathOf(one, plan)}.load")).ToList();
+        var replaced = loads.SelectMany(one => plan.FindAll(one.Name)).ToList();
+        var hasOneStage = Stages.Length <= 1;
+        foreach (var load in loads.Where(one => hasOneStage && one.MainStageName is not null))
+        {
+            var (key, name) = ($"{PathOf(load, plan)}.load", load.MainStageName);
+            var stages = JsonNode.Parse(settings[key])!;
+            stages[0]!["name"] = name;
+            settings[key] = stages.ToJsonString();
+        }
 
         // With stages of their own, those that don't run leave the whole new total to the others.
         foreach (var other in replaced.Where(scenario => scenario.Share is not null && !Runs(scenario, plan)))
@@ -296,7 +304,8 @@ internal sealed class LoadOverride
             SetLoad(other, plan, other.Load, settings);
         }
 
-        var kept = plan.Thresholds.RemoveAll(threshold => threshold.IsOfStage && threshold.FindScenarios(plan).Intersect(replaced).Any());
+        var kept = plan.Thresholds.RemoveAll(threshold => threshold.IsOfStage && threshold.FindScenarios(plan).Intersect(replaced)
+            .Any(scenario => !hasOneStage || threshold.StageName is null || threshold.StageName != scenario.MainStageName));
         if (kept.Length < plan.Thresholds.Length)
         {
             JsonArray written = [.. kept.Select(threshold => PlanWriter.Threshold(threshold.Text, threshold.After, threshold.Abort))];

@@ -52,8 +52,12 @@ public sealed record Scenario
 
     internal bool IsFollowed { get; init; }
 
+    /// <summary>Gets the name of its longest named stage, or null. A stage that replaces all gets its limits.</summary>
+    internal string? MainStageName =>
+        Load.Where(stage => stage is { Name: not null, HasLoad: true }).MaxBy(stage => stage.Duration)?.Name;
+
     /// <summary>Gets whether it is a fixed job before or after others, such as creating data. Warm-up and load options skip it.</summary>
-    internal bool IsChore => (IsFollowed || Follows is not null) && Share is null && Load.All(one => one is IterationsStage or PauseStage);
+    internal bool IsChore { get; init; }
 
     /// <summary>Gets the slot of the first user and arrival. See <see cref="Placement"/>.</summary>
     internal int Shift { get; init; }
@@ -94,6 +98,7 @@ public sealed record Scenario
         StartAfter = startAfter,
         Follows = null,
         IsFollowed = false,
+        IsChore = false,
         Share = null,
     };
 

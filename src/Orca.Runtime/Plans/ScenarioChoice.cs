@@ -57,8 +57,9 @@ internal static class ScenarioChoice
         Scenario Detach(Scenario scenario) => scenario.Follows switch
         {
             null => scenario,
-            Scenario.WorkloadName when isWhole => scenario,
-            var name when plan.FindAll(name).FirstOrDefault(kept.Contains) is { } left => scenario with { Follows = left.Name },
+            var name when plan.FindAll(name).All(kept.Contains) => scenario,
+            _ when ScenarioOrder.ListBefore(plan, scenario).Find(kept.Contains) is { } left =>
+                scenario with { Follows = isWhole && left.Share is not null ? Scenario.WorkloadName : left.Name },
             _ => scenario with { Follows = null, StartAfter = TimeSpan.Zero },
         };
     }

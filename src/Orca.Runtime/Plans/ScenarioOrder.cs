@@ -13,7 +13,14 @@ internal static class ScenarioOrder
     public static RunPlan Arrange(RunPlan plan)
     {
         var followed = plan.Scenarios.Select(scenario => scenario.Follows).OfType<string>().SelectMany(plan.FindAll).ToList();
-        plan = plan with { Scenarios = [.. plan.Scenarios.Select(one => one with { IsFollowed = followed.Contains(one) })] };
+        var chores = plan.Scenarios.Where(one => (followed.Contains(one) || one.Follows is not null) && one.Share is null)
+            .Where(one => one.Load.All(stage => stage is IterationsStage or PauseStage)).ToList();
+
+        // If all is fixed work, the first followers are the test itself.
+        var hasOthers = chores.Count < plan.Scenarios.Length;
+        chores.RemoveAll(one => !hasOthers && ListBefore(plan, one).Count == 1);
+        var marked = plan.Scenarios.Select(one => one with { IsFollowed = followed.Contains(one), IsChore = chores.Contains(one) });
+        plan = plan with { Scenarios = [.. marked] };
         return Place(plan, plan.Grace + plan.LeaderTimeout + (3 * plan.Interval) + TimeToDecide, []);
     }
 
@@ -33,6 +40,18 @@ internal static class ScenarioOrder
 
         static Scenario Shorten(Scenario scenario, int count) =>
             scenario.WithLoad([new IterationsStage(count, count, TimeSpan.FromHours(1))]) with { Follows = scenario.Follows };
+    }
+
+    /// <summary>Returns the plan that runs some predecessors once, before a series of runs. Null if there are none.</summary>
+    public static RunPlan? CreatePreparation(RunPlan plan, IEnumerable<Scenario> predecessors)
+    {
+        if (plan.Scenarios.Intersect(predecessors).ToList() is not [_, ..] before)
+        {
+            return null;
+        }
+
+        var own = plan.Thresholds.Where(threshold => before.Exists(scenario => scenario.Name == threshold.Scenario));
+        return Arrange(ScenarioChoice.WithOnly(plan, before) with { WarmUp = default, Thresholds = [.. own] });
     }
 
     /// <summary>Lists the scenarios that a follower waits for, the nearest first. A cycle ends the list when it is complete.</summary>

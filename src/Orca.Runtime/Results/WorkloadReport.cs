@@ -28,4 +28,8 @@ public sealed record MixShare(string Scenario, double PlannedShare, double Share
 /// <param name="From">Its start. During the run, and if it never started, that is an estimate.</param>
 /// <param name="MeasuredFrom">The end of its warm-up, or its start.</param>
 /// <param name="To">Its end.</param>
-public sealed record ScenarioPeriod(TimeSpan From, TimeSpan MeasuredFrom, TimeSpan To);
+public sealed record ScenarioPeriod(TimeSpan From, TimeSpan MeasuredFrom, TimeSpan To)
+{
+    /// <summary>Gets the run time from which the plan's warm-up counts. Not stored.</summary>
+    internal TimeSpan WarmUpFrom { get; init; }
+}

@@ -42,7 +42,7 @@ internal sealed class DashboardCommand : ToolCommand
     {
         this.AddOptions([.. RunOptions.Connection, Listen, BasePath, Token, ReadToken, Host, Allow, AllowTarget, DroneCommand.LendAccount,
             .. RunOptions.Packages, RunOptions.Out, RunOptions.Elastic, RunOptions.Kibana]);
-        this.AddOptions(RunOptions.Diagnosis);
+        this.AddOptions([RunOptions.Prometheus, .. RunOptions.Diagnosis]);
     }
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)

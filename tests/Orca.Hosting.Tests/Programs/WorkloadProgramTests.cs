@@ -30,6 +30,29 @@ public sealed class WorkloadProgramTests
         Assert.Contains("no database", result.Report!.Sentence.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Run_SeedIsUnfinished_FailsWithoutTheWorkload()
+    {
+        var result = await RunAsync(["--set", "scenarios.seed.load[0].iterations=1000", "--set", "scenarios.seed.load[0].for=300ms"]);
+
+        Assert.Equal((false, 0), (result.ExitCode == ExitCode.Passed, Count("browse") + Count("buy")));
+    }
+
+    [Theory]
+    [InlineData("--iterations 40")]
+    [InlineData("--rate 40 --for 500ms")]
+    public async Task Run_LoadIsReplaced_KeepsTheLimitsOfTheNamedStage(string options)
+    {
+        var result = await RunAsync(options.Split(' '), change: test => test.Threshold("count < 1 during steady"));
+
+        Assert.Equal(ExitCode.Failed, result.ExitCode);
+    }
+
+    [Fact]
+    public async Task Run_TwoCallsOfStartAfter_AreRefused() =>
+        Assert.Equal(ExitCode.BadInput, (await RunAsync([], change: test => test
+            .Scenario("last", Load.Rate(1).For(seconds: 1), (_, _) => NoteAsync("last")).StartAfter("seed").StartAfter("buy"))).ExitCode);
+
     [Theory]
     [InlineData("target.cpu.mean < 80%")]
     [InlineData("target.connections.max < 90")]
@@ -42,21 +65,22 @@ public sealed class WorkloadProgramTests
 
     private int Count(string scenario) => _done.Count(name => name == scenario);
 
-    private async Task<LoadTestResult> RunAsync(string[] options, bool seedFails = false)
+    private async Task<LoadTestResult> RunAsync(string[] options, bool seedFails = false, Action<LoadTest>? change = null)
     {
         using var folder = new TempFolder();
-        return await LoadTest.Create(["--out", folder.Path, "--quiet", .. options])
+        var test = LoadTest.Create(["--out", folder.Path, "--quiet", .. options])
             .Plan(plan => plan.Interval(TimeSpan.FromMilliseconds(200)))
             .Scenario("seed", Load.Iterations(4, users: 2).For(minutes: 1), async (_, ct) =>
             {
                 await Task.Delay(50, ct);
                 await (seedFails ? throw new InvalidOperationException("no database") : NoteAsync("seed"));
             })
-            .Workload(Load.Iterations(8, users: 4).For(minutes: 1))
+            .Workload(Load.Iterations(8, users: 4).For(minutes: 1).Named("steady"))
             .StartAfter("seed")
             .Scenario("browse", Load.Weight(3), (_, _) => NoteAsync("browse"))
-            .Scenario("buy", Load.Weight(1), (_, _) => NoteAsync("buy"))
-            .RunAsync(TestContext.Current.CancellationToken);
+            .Scenario("buy", Load.Weight(1), (_, _) => NoteAsync("buy"));
+        change?.Invoke(test);
+        return await test.RunAsync(TestContext.Current.CancellationToken);
     }
 
     private Task NoteAsync(string scenario)

@@ -75,6 +75,25 @@ public sealed class WorkloadOracleTests
             Assert.Equal(expected, result.Wildcard!.Broken.Select(match => match.Text.Split(" max <")[0]).Order()));
     });
 
+    [Fact]
+    public void Follower_UsersLogIn_DoSoAfterThePredecessorAndBeforeTheirArrivals()
+    {
+        var plan = PlanTexts.Plan("""
+            { "target": "http://shop.test/", "seed": 1, "thresholds": [ "shop max < 350ms" ], "scenarios": {
+              "seed": { "load": [ { "rate": 5, "for": "2s" } ] },
+              "shop": { "startAfter": "seed", "load": [ { "rate": 10, "for": "4s" } ] } } }
+            """);
+        Script[] scripts = [new("seed", [], [new Get("/seed", Handling.Ignore)]), new("shop", [], [new Get("/", Handling.Ignore)])];
+        var run = new OracleRun(new([scripts[0], scripts[1] with { LogsIn = true }], new() { Latency = 0.3 }) { Drones = 2 });
+
+        var report = run.Run(plan);
+
+        var seeded = run.Visits.Where(visit => visit.Scenario == "seed").Max(visit => visit.Ended);
+        var logins = run.Visits.FindAll(visit => visit is { Scenario: "shop", Kind: VisitKind.Start });
+        Assert.Equal((Verdict.Passed, 10), (report.Verdict, logins.Count));
+        Assert.All(logins, login => Assert.InRange(login.Began, seeded, report.Scenarios[1].Period!.From.TotalSeconds - 0.3));
+    }
+
     private static long? Count(ImmutableArray<StageStatistics>? stages, int stage) => stages?[stage].Response!.Count;
 
     private static bool IsIn(Served line, double from, double to) => line.Arrived >= from - HalfTick && line.Arrived < to - HalfTick;

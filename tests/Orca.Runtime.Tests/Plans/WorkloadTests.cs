@@ -1,5 +1,8 @@
+using Orca.Analysis.Capacity;
+using Orca.Analysis.Leaks;
 using Orca.Plans;
 using Orca.Plans.FileFormat;
+using Orca.Results;
 using Orca.TestKit;
 
 namespace Orca.Tests.Plans;
@@ -42,7 +45,7 @@ public sealed class WorkloadTests
     }
 
     [Theory]
-    [InlineData("""{ "workload": { "load": [ { "users": 1, "for": "1m", "name": "steady" } ] } }""", "keeps the mix is 2")]
+    [InlineData("""{ "workload": { "load": [ { "users": 1, "for": "1m", "name": "steady" } ] } }""", "gives each some is 2")]
     [InlineData("""{ "scenarios": { "seed": { "startAfter": "buy" } } }""", "would wait for itself")]
     [InlineData("""{ "workload": { "startAfter": "sead" } }""", "'seed'")]
     [InlineData("""{ "scenarios": { "buy": { "weight": 0 } } }""", "isn't a valid weight")]
@@ -57,6 +60,51 @@ public sealed class WorkloadTests
     [Fact]
     public void Read_WeightWithoutAWorkload_IsRejected() => Assert.Contains(
         "the plan has none", PlanTexts.Problem("""{ "scenarios": { "a": { "weight": 1 } } }""").What, StringComparison.Ordinal);
+
+    [Fact]
+    public void Read_OnlyFixedIterations_TakesTheFirstFollowerForTheTest()
+    {
+        const string Load = """ "load": [ { "iterations": 5, "users": 1, "for": "1m" } ] """;
+
+        var plan = PlanTexts.Plan($$"""
+            { "scenarios": {
+              "seed": { {{Load}} }, "test": { {{Load}}, "startAfter": "seed" }, "end": { {{Load}}, "startAfter": "test" } } }
+            """);
+
+        Assert.Equal(["test"], plan.Scenarios.Where(one => !one.IsChore).Select(one => one.Name));
+    }
+
+    [Fact]
+    public void Keep_WithoutTheScenariosBetweenTwo_KeepsTheirOrder()
+    {
+        var plan = PlanTexts.Plan(
+            Mix, """{ "scenarios": { "end": { "startAfter": "workload", "load": [ { "rate": 1, "for": "1s" } ] } } }""");
+
+        Assert.Equal("seed", Workshop.Good(ScenarioChoice.Keep(plan, ["seed", "end"])).Scenarios[1].Follows);
+    }
+
+    [Fact]
+    public void Search_ScenarioBesideTheWorkload_KeepsItsThresholds()
+    {
+        var plan = PlanTexts.Plan(Mix, """
+            { "scenarios": { "job": { "load": [ { "rate": 1, "for": "1m" } ] } }, "thresholds": [ "job errors < 50%", "seed p95 < 1s" ] }
+            """);
+
+        var conditions = Workshop.Good(TrialRules.Create(plan, name: null, until: null)).Conditions;
+
+        Assert.Equal(["job errors < 50%"], conditions.Where(one => one.Scenario != "swarm").Select(one => one.Text));
+    }
+
+    [Fact]
+    public void LeakTest_Workload_RunsTheSeedOnceAndKeepsTheMix()
+    {
+        var load = new LeakLoad(PlanTexts.Plan(Mix), iterations: 10, users: null);
+
+        var round = load.CreatePlan(LeakRoundKind.WarmUp).Scenarios.Select(one => (one.Name, ((IterationsStage)one.Load[0]).Iterations));
+
+        Assert.Equal([("browse", 12L), ("buy", 8L)], round);
+        Assert.Equal("seed", Assert.Single(load.CreatePreparation()!.Scenarios).Name);
+    }
 
     [Fact]
     public void OfCount_AnyWeights_AddUpAndAreWithinOneOfTheShare() => Seeds.Each(1, Seeds.Count(few: 300, many: 20_000), seed =>

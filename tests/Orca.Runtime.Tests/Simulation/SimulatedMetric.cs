@@ -18,6 +18,9 @@ internal sealed class SimulatedMetric(Func<double, double[]> valuesAt) : ITarget
         }
         """;
 
+    /// <summary>Gets further keys of the plan.</summary>
+    public string Layer { get; init; } = "{}";
+
     public string Name => "metric";
 
     public TimeSpan Delay => TimeSpan.Zero;
@@ -27,7 +30,7 @@ internal sealed class SimulatedMetric(Func<double, double[]> valuesAt) : ITarget
     {
         DrivenSwarm swarm = new();
         swarm.AddDrones(1);
-        var result = swarm.Lead(PlanTexts.Plan(Plan, JsonSerializer.Serialize(new { thresholds })), sinks: [this]).Result;
+        var result = swarm.Lead(PlanTexts.Plan(Plan, Layer, JsonSerializer.Serialize(new { thresholds })), sinks: [this]).Result;
         Assert.True(swarm.World.Run(() => result.IsCompleted, TimeSpan.FromMinutes(5)));
         return DrivenSwarm.Now(new ValueTask<RunResult>(result)).Report!;
     }

@@ -89,7 +89,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     {
         var warmUp = plan.WarmUp > TimeSpan.Zero ? plan.WarmUp : TimeSpan.FromMilliseconds(Math.Floor(WarmUpShare * search.Length.TotalMilliseconds));
         var length = warmUp + search.LengthOf(trial);
-        RateStage stage = new(trial.Rate, trial.Rate, length) { Name = FindStageName(Scenario), Unit = plan.RateUnit };
+        RateStage stage = new(trial.Rate, trial.Rate, length) { Name = Scenario.MainStageName, Unit = plan.RateUnit };
         var searched = Scenario.WithLoad([stage], search.Pause) with { Pace = default };
         plan = plan with { WarmUp = search.Pause + warmUp, Thresholds = Conditions };
         if (plan.Workload?.Name == Scenario.Name)
@@ -106,16 +106,7 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
     }
 
     /// <summary>Returns the plan of the scenarios that the searched one follows, which run once before the trials; or null.</summary>
-    public RunPlan? CreatePreparation(RunPlan plan)
-    {
-        if (plan.Scenarios.Intersect(ScenarioOrder.ListBefore(plan, Scenario)).ToList() is not [_, ..] before)
-        {
-            return null;
-        }
-
-        var own = plan.Thresholds.Where(threshold => before.Exists(scenario => scenario.Name == threshold.Scenario));
-        return ScenarioOrder.Arrange(ScenarioChoice.WithOnly(plan, before) with { WarmUp = default, Thresholds = [.. own] });
-    }
+    public RunPlan? CreatePreparation(RunPlan plan) => ScenarioOrder.CreatePreparation(plan, ScenarioOrder.ListBefore(plan, Scenario));
 
     public CapacityTrial Judge(CapacityTrial trial, RunReport report)
     {
@@ -168,10 +159,6 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
 
     private static WorkStatistics WorkOf(RunReport report) => report.Workload is null ? report.Scenarios[0].Measured : report.Totals;
 
-    // A trial stands for the longest stage with a name, so the limits for that stage apply.
-    private static string? FindStageName(Scenario scenario) =>
-        scenario.Load.MaxBy(stage => (stage.Name is not null, stage.Duration))!.Name;
-
     /// <summary>Lists the scenarios that run beside a workload, each with the level of its longest stage for the whole trial.</summary>
     private static IEnumerable<Scenario> ListBeside(RunPlan plan, Scenario searched) =>
         from scenario in plan.Scenarios.Except(ScenarioOrder.ListBefore(plan, plan.Workload!))
@@ -213,9 +200,13 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
         Text = $"The backlog of '{queue.Name}' grew to {Figures.Count(queue.PeakBacklog, "message")}.",
     };
 
+    private static IEnumerable<Scenario> ListInTrials(RunPlan plan, Scenario searched) =>
+        plan.FindAll(searched.Name).Concat(searched.Name == plan.Workload?.Name ? ListBeside(plan, searched) : []);
+
     private static string? FindFault(Threshold condition, Scenario scenario, RunPlan plan) =>
-        !plan.FindAll(scenario.Name).Any(searched => condition.IsAbout(searched.Name)) ? $"isn't about the scenario '{scenario.Name}'"
-        : condition.Stage is not null || (condition.StageName ?? FindStageName(scenario)) != FindStageName(scenario)
+        !ListInTrials(plan, scenario).Any(searched => condition.IsAbout(searched.Name)) ? $"isn't about the scenario '{scenario.Name}'"
+        : condition.Stage is not null || (condition.StageName ?? scenario.MainStageName) != scenario.MainStageName
+            || (condition.IsOfStage && !plan.FindAll(scenario.Name).Any(searched => condition.IsAbout(searched.Name)))
             ? "names a stage, but a search replaces the stages"
         : TargetMetricReader.FindFault(condition, plan) is not null ? "doesn't fit the plan's target metrics"
         : condition is { Statistic: { Kind: StatisticKind.Rate or StatisticKind.Count, Ok: not false } } || (condition is { InPercent: false, Operator: ">" or ">=" } && ThresholdJudge.IsAmount(condition.Statistic))

@@ -56,17 +56,27 @@ internal sealed class LeakLoad(RunPlan plan, long? iterations, int? users)
         var isShort = kind == LeakRoundKind.AfterRest || _warmUp is null;
         var scenarios =
             from scenario in plan.Scenarios
-            where scenario.Load.Any(stage => stage.HasLoad)
+            where scenario.Load.Any(stage => stage.HasLoad) && !scenario.IsChore
             let own = CountUsers(scenario)
-            let count = isShort ? Math.Min(iterations ?? long.MaxValue, Math.Max(own, UsualUsers * IterationsPerUser)) : CountIterations()
+            let each = isShort ? Math.Min(iterations ?? long.MaxValue, Math.Max(own, UsualUsers * IterationsPerUser)) : CountIterations()
+            let count = scenario.Share is { } share ? Math.Max(1, share.OfCount(each * share.Weights.Length)) : each
             select scenario.WithLoad([new IterationsStage(count, (int)Math.Min(own, count), LongestRound)]);
         return plan with { Scenarios = [.. scenarios], Workload = null, Thresholds = [], WarmUp = default };
     }
 
-    public void Add(LeakRoundKind kind, RunReport run)
+    /// <summary>Returns the plan of the chores that other scenarios follow, which run once before the rounds; or null.</summary>
+    public RunPlan? CreatePreparation() => ScenarioOrder.CreatePreparation(
+        plan, plan.Scenarios.Where(one => !one.IsChore).SelectMany(one => ScenarioOrder.ListBefore(plan, one)).Where(one => one.IsChore));
+
+    public void SkipRowsOf(RunReport run)
     {
         _rows.Add(run);
         _rows.BeginRound();
+    }
+
+    public void Add(LeakRoundKind kind, RunReport run)
+    {
+        SkipRowsOf(run);
         _warmUp = kind == LeakRoundKind.WarmUp ? run : _warmUp;
     }
 

@@ -28,6 +28,9 @@ internal sealed class ArrivalUser(ScenarioLoad load, long id, OpenLoadScheduler 
     /// <summary>Gets or sets the timestamp at which the waiting or current arrival is due.</summary>
     public long Due { get; set; }
 
+    /// <summary>Gets or sets whether it is queued to start, without an arrival.</summary>
+    public bool StartsAhead { get; set; }
+
     protected override bool RepeatsByItself => false;
 
     protected override long IterationDue => Due;

@@ -58,8 +58,20 @@ internal sealed class OpenLoadScheduler
     }
 
     // The users of a follower may need what its predecessor creates, such as their accounts.
-    public int CountWantedAtZero() => _load.Scenario.Follows is not null ? 0 : _load.Scenario.Load.OfType<RateStage>()
-        .Select(stage => Math.Min(stage.UsersAtStart, _load.Scenario.MaxUsers)).DefaultIfEmpty().Max();
+    public int CountWantedAtZero() => _load.Scenario.Follows is null ? CountFirstUsers() : 0;
+
+    /// <summary>Starts a follower's first users in the moments before its load, so that no arrival waits for their logins.</summary>
+    public void StartAhead()
+    {
+        var wanted = _timeline!.At(_load.Scenario.StartAfter).Slots.CountBelow(CountFirstUsers());
+        while (_nextId < wanted && !_run.IsStopped)
+        {
+            var user = CreateUser();
+            user.StartsAhead = true;
+            Interlocked.Increment(ref _atWork);
+            user.TryQueue();
+        }
+    }
 
     /// <summary>Counts the arrivals before a late start now, because after hours of load that would hold up the dispatcher.</summary>
     public void SkipPast()
@@ -200,6 +212,13 @@ internal sealed class OpenLoadScheduler
     /// <summary>Begins the arrival that a user was queued for, unless it is too late by now; else makes the user idle.</summary>
     public UserAction Next(ArrivalUser user, long now)
     {
+        if (user.StartsAhead)
+        {
+            user.StartsAhead = false;
+            user.BeginStart(now);
+            return UserAction.Start;
+        }
+
         var number = user.Arrival;
         if (number >= 0)
         {
@@ -240,6 +259,9 @@ internal sealed class OpenLoadScheduler
             _load.Recorder.Missed(_load.PartAt(user.Due));
         }
     }
+
+    private int CountFirstUsers() => _load.Scenario.Load.OfType<RateStage>()
+        .Select(stage => Math.Min(stage.UsersAtStart, _load.Scenario.MaxUsers)).DefaultIfEmpty().Max();
 
     private long SlotOf(Arrival arrival) => _load.Scenario.ArrivalSlots is { } slots ? arrival.Number % slots : arrival.Number;
 

@@ -18,6 +18,7 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     private ShareTimeline? _timeline;
     private Problem? _undisposed;
     private bool _isSetUp;
+    private bool _startsAhead;
     private bool _hasDismissedAll;
     private long _dismissAt = long.MaxValue;
     private Task _canceling = Task.CompletedTask;
@@ -85,6 +86,12 @@ internal sealed class ScenarioEngine : IAsyncDisposable
 
     public long Advance(long now)
     {
+        if (_startsAhead && now < _load.EndsAt)
+        {
+            _startsAhead = false;
+            _arrivals.StartAhead();
+        }
+
         var next = Math.Min(_arrivals.Advance(now), _users.Advance(now));
         if (now >= _dismissAt)
         {
@@ -103,9 +110,11 @@ internal sealed class ScenarioEngine : IAsyncDisposable
     /// <summary>Takes all changes of the load so far.</summary>
     public void Follow(IEnumerable<LoadChange> changes)
     {
+        var latestStart = _load.Scenario.StartAfter;
         if (_load.Follow(changes))
         {
             _dismissAt = _load.EndsAt;
+            _startsAhead |= _load.Scenario.StartAfter < latestStart;
         }
 
         _arrivals.Follow(_load.Schedule);

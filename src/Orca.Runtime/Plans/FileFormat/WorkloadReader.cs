@@ -86,7 +86,7 @@ internal sealed class WorkloadReader
     public static (string What, string Advice)? FindLeftOut(string scenario, WorkloadShare share, long total, string things) =>
         total > 0 && share.OfCount(total) == 0
             ? (string.Create(CultureInfo.InvariantCulture, $"With a total of {total:N0}, '{scenario}' would get no {things}"),
-                string.Create(CultureInfo.InvariantCulture, $"The next total that keeps the mix is {share.FindEnough(total):N0}."))
+                string.Create(CultureInfo.InvariantCulture, $"The next total that gives each some is {share.FindEnough(total):N0}."))
             : null;
 
     // A later layer can take a scenario out of the workload, or put it in.

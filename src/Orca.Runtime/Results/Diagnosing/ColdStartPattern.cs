@@ -52,11 +52,12 @@ internal static class ColdStartPattern
         var after = report.WarmUp > TimeSpan.Zero ? " after the warm-up" : "";
         var (length, verb) = to - begin.From == TimeSpan.FromSeconds(1) ? ("second", "was") : (Figures.Clock(to - begin.From), "were");
         var first = $"the first {length}{timeline.Of(timeline.Iterations)}{after} {verb} slow";
+        var warmUp = to - (timeline.Scenario.Period?.WarmUpFrom ?? TimeSpan.Zero);
         return new()
         {
             Kind = Kind,
             Text = $"Only {first}. To leave that out, "
-                + (report.HasCode ? $"set 'warmUp' to {Figures.Clock(to)}." : $"add --set warmUp={DurationText.Format(to)}."),
+                + (report.HasCode ? $"set 'warmUp' to {Figures.Clock(warmUp)}." : $"add --set warmUp={DurationText.Format(warmUp)}."),
             Evidence = [$"Iterations took up to {Figures.Time(peak)} then. Later, p90 was about {Figures.Time(usual)}."],
             From = begin.From,
             To = to,

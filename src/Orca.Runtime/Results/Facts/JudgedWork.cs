@@ -140,16 +140,29 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
         return StageWork.OfWhole(new(number, [.. whole.Load], window.From, window.To), work.Measured[scenario], GetRate(whole.Name));
     }
 
-    /// <summary>Returns the measured time that a threshold is about so far, with its pauses. It can be empty.</summary>
-    public RunWindow FindWindow(Threshold threshold)
+    /// <summary>Lists the measured times that a threshold is about so far, with their pauses, and without those of chores.</summary>
+    public List<RunWindow> FindWindows(Threshold threshold)
     {
         if (threshold.IsOfStage)
         {
-            return FindStage(threshold)?.Period is { } stage ? new(stage.From, TimeSpan.Min(stage.To, to)) : new(to, to);
+            return FindStage(threshold)?.Period is { } stage ? [new(stage.From, TimeSpan.Min(stage.To, to))] : [];
         }
 
-        var windows = IndexesOf(threshold.Scenario).Select(scenario => WindowOf(scenario, to)).ToList();
-        return new(windows.Min(window => window.From), TimeSpan.Min(windows.Max(window => window.To), to));
+        var scenarios = IndexesOf(threshold.Scenario).Where(index => threshold.Scenario != SwarmName || !plan.Scenarios[index].IsChore);
+        List<RunWindow> joined = [];
+        foreach (var next in scenarios.Select(index => WindowOf(index, to)).Where(one => one.To > one.From).OrderBy(one => one.From))
+        {
+            if (joined is [.., var last] && next.From <= last.To)
+            {
+                joined[^1] = new(last.From, TimeSpan.Max(last.To, next.To));
+            }
+            else
+            {
+                joined.Add(next);
+            }
+        }
+
+        return joined;
     }
 
     public List<UnfinishedPolls> PollsOf(int scenario) => UnfinishedPolls.List(work.Measured[scenario], work.WarmUp[scenario]);

@@ -32,7 +32,7 @@ internal sealed class Blame(RunOutcome run)
             (_, DataGap.MetricValues) => But("not all values were recorded as they were").Adding(MetricNotes.Explain(threshold, run).Text),
             _ when result is { Value: null } or { Unknown: true, IsBrokenAnyway: false } => result,
             (_, DataGap.MissingMessages) => But(QueueRules.ExplainMissing(QueueThresholds.QueueOf(threshold.Planned, run.Judged)!).Why),
-            (_, DataGap.MissingSamples) => But(TargetThresholds.FindGap(threshold.Planned!, result, run.Judged)!),
+            (_, DataGap.MissingSamples) => But(TargetThresholds.FindGap(threshold.Planned!, threshold.Result, run.Judged)!),
             (_, DataGap.Uncounted) => But("the counts are incomplete").Adding(CountThresholds.FindGap(threshold.Planned!, run.Judged)!),
             (_, DataGap.LostRows) => But("the other drones ran out of unique rows"),
             (_, DataGap.StarvedUsers) => But($"{Figures.Time(new DataGaps(run, threshold).WithWaits)} with the waits inside Orca, "

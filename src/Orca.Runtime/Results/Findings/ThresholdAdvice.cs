@@ -25,7 +25,7 @@ internal static class ThresholdAdvice
     public static Advice ForMissingSamples(Threshold planned, RunPlan plan) => new("check-samples",
         TargetMetricReader.IsOfProcess(planned, plan)
             ? "Check that Orca watched the process for the whole time."
-            : "Check that Prometheus scraped the target all the time, and that the query has a value also without load.");
+            : "Check that each leader had --prometheus, that Prometheus kept scraping, and that the query always has a value.");
 
     public static Advice For(Threshold planned, ThresholdResult result, JudgedWork judged)
     {

@@ -41,6 +41,11 @@ internal static class WorkloadFigures
 
         // A follower that still waits has its latest start, which is far behind the likely one.
         scenario = run.Ending.IsProvisional ? ScenarioOrder.Expect(run.Plan, run.StageEnds).Scenarios[index] : scenario;
-        return new(scenario.StartAfter, TimeSpan.Max(scenario.StartAfter, scenario.WarmUpEnd(run.Plan.WarmUp)), scenario.End);
+        var end = run.Ending.IsProvisional ? scenario.End : TimeSpan.Min(scenario.End, run.Ending.RunTime);
+        var measured = TimeSpan.Max(scenario.StartAfter, scenario.WarmUpEnd(run.Plan.WarmUp));
+        return new(scenario.StartAfter, measured, TimeSpan.Max(scenario.StartAfter, end))
+        {
+            WarmUpFrom = scenario.Follows is null ? TimeSpan.Zero : scenario.StartAfter,
+        };
     }
 }

@@ -49,22 +49,20 @@ internal static class TargetThresholds
     /// <param name="after">The first values after the load, which show what happened since the last scrape in it.</param>
     public static TargetReading Measure(Threshold threshold, JudgedWork work, IEnumerable<Sample> samples, IEnumerable<SeriesValue> after)
     {
-        var window = work.FindWindow(threshold);
-        var inside = samples.Where(one => (one.From + one.To) / 2 is var middle && middle >= window.From && middle < window.To).ToList();
+        var windows = work.FindWindows(threshold);
+        var inside = samples.Where(one => windows.Exists(window => IsIn(one, window))).ToList();
         var lines = inside.GroupBy(sample => sample.Series.Owner).Select(line => line.ToList()).ToList();
         if (lines is [])
         {
             return new(threshold.Text, Gap: "it has no samples");
         }
 
-        var late = after.Where(value => IsOf(threshold, value) && window.To >= work.Until).ToLookup(value => value.Owner);
+        var late = after.Where(value => IsOf(threshold, value) && windows[^1].To >= work.Until).ToLookup(value => value.Owner);
         var (owner, worst) = lines
             .Select(line => (line[0].Series.Owner, Value: Calculate(threshold.Statistic, line, late[line[0].Series.Owner])))
             .MinBy(line => Rank(threshold, line.Value));
 
-        // A series can begin and end, as with a pod, as long as others cover the time.
-        var hole = lines.Select(line => FindHole(line, line[0].From, line[^1].To)).Prepend(FindHole(inside, window.From, window.To))
-            .FirstOrDefault(found => found is not null);
+        var hole = windows.SelectMany(window => FindHoles(inside.FindAll(one => IsIn(one, window)), window)).FirstOrDefault();
         var gap = lines.Count > PlanLimits.MaxTargetSeries ? $"Orca reads only {PlanLimits.MaxTargetSeries} of its series"
             : hole is null ? null
             : $"samples are missing from {Figures.Clock(hole.From)} to {Figures.Clock(hole.To)}";
@@ -100,9 +98,18 @@ internal static class TargetThresholds
     private static (bool Holds, double Room) Rank(Threshold threshold, double value) =>
         (ThresholdJudge.Holds(threshold.Operator, value, threshold.Value), threshold.Operator is ['>', ..] ? value : -value);
 
+    private static bool IsIn(Sample one, RunWindow window) =>
+        (one.From + one.To) / 2 is var middle && middle >= window.From && middle < window.To;
+
+    // A series can begin and end, as with a pod, as long as others cover the time.
+    private static IEnumerable<RunWindow> FindHoles(List<Sample> samples, RunWindow window) => samples.GroupBy(one => one.Series.Owner)
+        .Select(line => FindHole([.. line], line.First().From, line.Last().To)).Prepend(FindHole(samples, window.From, window.To))
+        .OfType<RunWindow>();
+
     private static RunWindow? FindHole(List<Sample> samples, TimeSpan from, TimeSpan to)
     {
-        var harmless = TimeSpan.Max(HarmlessGap, samples.Min(sample => sample.To - sample.From));
+        var harmless = samples.Select(sample => sample.To - sample.From).DefaultIfEmpty().Min();
+        harmless = TimeSpan.Max(HarmlessGap, harmless);
         var ends = samples.Select(sample => sample.To).Prepend(from);
         return ends.Zip(samples.Select(sample => sample.From).Append(to), (end, next) => new RunWindow(end, next))
             .FirstOrDefault(hole => hole.To - hole.From > harmless);

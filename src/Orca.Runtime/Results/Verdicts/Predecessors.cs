@@ -26,7 +26,7 @@ internal static class Predecessors
         });
     }
 
-    /// <summary>Returns the first of some scenarios that has broken a limit on errors, or null.</summary>
+    /// <summary>Returns the first of some scenarios that has broken a limit on errors or left its work undone, or null.</summary>
     public static string? FindFailed(RunOutcome run, IEnumerable<Scenario> scenarios)
     {
         var violations = new Judgement(run).Violations.SelectMany(one => one.Matches.Prepend(one)).Where(IsOfErrors).ToList();
@@ -43,6 +43,7 @@ internal static class Predecessors
     private static bool IsOfErrors(Violation one) => one switch
     {
         { Rule: Rule.IterationsFailed or Rule.StraysFailed or Rule.StartsFailed or Rule.SentToLogin } => true,
+        { Rule: Rule.IterationsUnfinished or Rule.NoneFinished } => true,
         { Rule: Rule.ThresholdBroken, Planned: { } planned, Result: { } result } =>
             (planned.CountsFailures || planned.Statistic.Kind == StatisticKind.HttpErrors) && result.Value >= result.Limit,
         _ => false,
@@ -51,5 +52,5 @@ internal static class Predecessors
 
 /// <summary>A scenario or workload whose predecessor has ended on all drones.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Failed">The predecessor that has broken a limit on errors, or null if it can start.</param>
+/// <param name="Failed">The predecessor that has failed, or null if it can start.</param>
 internal sealed record ReadyFollower(string Name, string? Failed);

@@ -330,7 +330,7 @@ internal static class RunDecisions
 
         if (document.Ended is null && run.Follower is { Failed: { } failed } follower)
         {
-            var why = $"'{failed}' broke a limit on errors, so '{follower.Name}' doesn't start.";
+            var why = $"'{failed}' has failed, so '{follower.Name}' doesn't start.";
             return new(End(document, run, new(0, why, ByThreshold: true)));
         }
 
