@@ -40,6 +40,17 @@ public sealed class HostsExampleTests
         Assert.Contains("requests may never have reached it", $"{report.Sentence}", StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("< 50ms", Verdict.Invalid)]
+    [InlineData("< 500ms", Verdict.Passed)]
+    public void Threshold_UsersWaitForAThreadOutsideTheirRequests_MustHoldWithThatWait(string limit, Verdict verdict)
+    {
+        var shop = Shop(new Link(0.001, Trouble.NoCpu) { Delay = 0.1 })
+            .With(script => script with { Load = [Load.Users(3).For(seconds: 10)] });
+
+        Assert.Equal(verdict, Run(shop with { Limits = [new("shop", null, "http.p99", limit)] }).Verdict);
+    }
+
     [Fact]
     public void Threshold_OnlyAFarDroneBreaksIt_FailsAndNamesTheDistance()
     {

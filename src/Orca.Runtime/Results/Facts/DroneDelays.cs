@@ -54,18 +54,22 @@ internal sealed class DroneDelays
     /// <summary>Returns the p99 of the iterations without think time, in milliseconds.</summary>
     public static double ReadUsualTime(ScenarioMeasurement work) => TimeStatistics.Milliseconds(work.Active().ValueAt(99));
 
-    /// <summary>Returns a statistic of the milliseconds that requests waited inside the drones, which their times leave out.</summary>
-    public static double ReadWaits(ScenarioMeasurement work, Statistic time) => MergeWaits(work) is var waits && waits.Count == 0 ? 0
-        : time.Kind switch
+    /// <summary>Returns a statistic of the milliseconds that users waited: with a request, or for a thread before or after it.</summary>
+    public double ReadWaits(ScenarioMeasurement work, Statistic time) =>
+        ((Histogram[])[MergeWaits(work), _schedulingDelay.Value]).Max(waits => waits.Count == 0 ? 0 : time.Kind switch
         {
             StatisticKind.Mean => waits.Mean,
             StatisticKind.Min => waits.Min,
             StatisticKind.Max => waits.Max,
             _ => waits.ValueAt(time.Percentile),
-        } / 1e6;
+        }) / 1e6;
 
-    public static bool AreStarved(ScenarioMeasurement work) =>
-        SumWaits(work) > StarvedShare * (double)(work.ServiceOk.Sum + work.ServiceFailed.Sum);
+    public bool AreStarved(ScenarioMeasurement work)
+    {
+        var probe = _schedulingDelay.Value.Mean;
+        var forThreads = probe > _run.Plan.Limits.Lateness.TotalNanoseconds ? probe * work.Finished : 0;
+        return Math.Max(SumWaits(work), forThreads) > StarvedShare * (double)(work.ServiceOk.Sum + work.ServiceFailed.Sum);
+    }
 
     /// <summary>Returns whether no drone was busy, beside the usual time of some iterations.</summary>
     public bool KeptUp(ScenarioMeasurement work) => !Measure(work).IsBusy(_run.Plan.Limits);

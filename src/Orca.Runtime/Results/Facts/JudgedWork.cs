@@ -64,8 +64,8 @@ internal sealed class JudgedWork(RunPlan plan, ImmutableArray<PlannedLoad> plann
     /// <summary>All scenarios together.</summary>
     public ScenarioMeasurement Swarm => _swarm ??= Merge(work.Measured);
 
-    /// <summary>Gets whether users that wait for their responses have sent much less, because those waited inside the drones.</summary>
-    public bool HasStarvedUsers => work.Measured.Where((_, scenario) => !planned[scenario].IsOpenOnly).Any(DroneDelays.AreStarved);
+    /// <summary>Gets whether users that wait for their responses have sent much less, because they waited for the drones.</summary>
+    public bool HasStarvedUsers => work.Measured.Where((_, scenario) => !planned[scenario].IsOpenOnly).Any(Delays.AreStarved);
 
     /// <summary>Returns the work that a threshold is about: that of its location, or this.</summary>
     public JudgedWork For(Threshold threshold) => threshold.Location is { } name && Locate is not null ? Locate(name) : this;

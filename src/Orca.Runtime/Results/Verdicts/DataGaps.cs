@@ -17,7 +17,7 @@ internal sealed class DataGaps(RunOutcome run, Violation one)
         : 0;
 
     /// <summary>Gets the value of a threshold on requests with the waits that their times leave out.</summary>
-    public double WithWaits => one.Result!.Value!.Value + DroneDelays.ReadWaits(Set, one.Planned!.Statistic);
+    public double WithWaits => one.Result!.Value!.Value + _work.Delays.ReadWaits(Set, one.Planned!.Statistic);
 
     private ScenarioMeasurement Set => _work.FindScenario(one.Scenario)!;
 
