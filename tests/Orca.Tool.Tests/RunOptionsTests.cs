@@ -18,6 +18,7 @@ public sealed class RunOptionsTests : IDisposable
         "--rate 1,5", "--users 1,000", "--for 5min", "--threshold p99<1s", "--set seed=7", "--target http://localhost/", "--quorum 1", "--param a=b", "--environment staging",
         "--once", "--drones 2", "--redis redis://:pw@localhost:1/2", "--swarm a", "--tenant b", "--push feed", "--no-push", "--feed feed", "--cache cache", "--out out",
         "--quiet", "--open", "--live", "--verbose", "--json", "--elastic http://localhost:1", "--kibana http://localhost:2", "--otlp http://localhost:3",
+        "--prometheus http://localhost:4",
         "--diagnose", "--count-work", "--diagnose-process Shop", "--diagnose-otlp 4317", "--diagnose-redis localhost",
         "--service src/Shop", "--prepare ./seed", "--service-env a=b", "--service-ready /health", "--service-timeout 2m",
         "--iterations 1,000", "--scenario browse",

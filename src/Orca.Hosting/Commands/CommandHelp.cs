@@ -23,7 +23,7 @@ internal static class CommandHelp
         ("Plan", [Param, RunOptions.Environment, Set, ProgramArguments.WritePlan]),
         ("URL or .http file", RequestOptions.All),
         ("Output", [Out, Open, RunOptions.Live, Quiet, Verbose, Json, ProgramArguments.Help]),
-        ("Diagnose", Diagnosis),
+        ("Diagnose", [.. Diagnosis, Prometheus]),
         ("Compare", ExperimentOptions.Comparison),
         ("Authentication and network", HttpOptions.All),
         ("Swarm", [RunOptions.Drones, Redis, Quorum, Location, RunOptions.Swarm, Tenant, Server, AllowHttp]),

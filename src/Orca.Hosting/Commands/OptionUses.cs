@@ -34,7 +34,7 @@ internal static class OptionUses
             Warn(parsed, "--once only asks thresholds which failed requests they allow", Threshold);
         }
 
-        WarnIf(options.Once, "--once shows its steps instead of a report", [Out, Open, Quiet]);
+        WarnIf(options.Once, "--once shows its steps instead of a report", [Out, Open, Quiet, Prometheus]);
         WarnIf(experiment is CapacityExperiment, "a search chooses its own load", [Rate, Users, Iterations, For]);
         WarnIf(experiment is LeakExperiment, "a leak test runs rounds of iterations", [Rate, For, Threshold, CountWork, DiagnoseOtlp]);
         WarnIf(experiment is ComparisonExperiment && !hasRevision, "the baseline isn't a git revision", ServiceOptions.Baseline);
