@@ -168,6 +168,9 @@ public sealed record RunReport
     /// <inheritdoc cref="RunIdentity.Of"/>
     internal string Identity => RunIdentity.Of(RunId, Announced);
 
+    /// <summary>Gets the unit for the rate of <see cref="Totals"/>, which is per second unless all scenarios share another.</summary>
+    internal string? TotalsUnit => Scenarios.All(scenario => scenario.RateUnit == RateUnit) ? RateUnit : null;
+
     /// <summary>Gets the run time at which the first warm-up ends. That of a follower counts from its start.</summary>
     internal TimeSpan WarmUpEnd => Scenarios.Select(scenario => scenario.Period)
         .Where(period => period is null || period.MeasuredFrom > period.From).Select(period => period?.MeasuredFrom ?? WarmUp)

@@ -62,7 +62,7 @@ internal sealed class ConsoleSummary(RunReport report, ConsoleColors ink, int wi
         var warmUp = WorkText.SayWarmUp(report.WarmUp);
         _lines.Add("");
         WriteWrapped(
-            $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate, report.RateUnit)} · "
+            $"{Figures.Count(totals.Finished, "iteration")} · {Figures.Rate(totals.Rate, report.TotalsUnit)} · "
             + $"{Figures.Count(totals.Failed)} failed{share} · "
             + $"{Figures.Clock(report.RunTime)} of load{warmUp} on {Figures.Count(report.Places, "drone")}",
             Same);

@@ -62,7 +62,7 @@ internal static class SummaryFile
 
     private static string Totals(RunReport report) => $"{report.Name}: {report.Verdict.ToString().ToLowerInvariant()}. " + (report.StartTime is null
         ? $"Run {report.RunId} never began."
-        : $"{Figures.Count(report.Totals.Finished, "iteration")} at {Figures.Rate(report.Totals.Rate, report.RateUnit)}, "
+        : $"{Figures.Count(report.Totals.Finished, "iteration")} at {Figures.Rate(report.Totals.Rate, report.TotalsUnit)}, "
             + $"{Figures.Count(report.Totals.Failed)} failed, in {Figures.Clock(report.RunTime)} "
             + $"on {Figures.Count(report.Places, "drone")}."
             + (report.WarmUp > TimeSpan.Zero ? $" The metrics leave out {Figures.Clock(report.WarmUp)} of warm-up." : ""));

@@ -146,7 +146,11 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
     private (string Text, Advice? Advice) Summarize()
     {
-        var (work, rate) = (run.Judged.Swarm, Rate(run.Judged.GetRate(JudgedWork.SwarmName), run.Plan.RateUnit));
+        // A seed is quick, and would hide the rate that was asked for.
+        var perSecond = run.Plan is { Workload: { } total, HasFollowers: true }
+            ? run.Plan.FindAll(total.Name).Sum(one => run.Judged.GetRate(one.Name))
+            : run.Judged.GetRate(JudgedWork.SwarmName);
+        var (work, rate) = (run.Judged.Swarm, Rate(perSecond, run.Plan.RateUnit));
         if (run.Changes.Any(change => change.IsByHand) || run.Plan.HasFollowers)
         {
             rate = $"an average of {rate}";

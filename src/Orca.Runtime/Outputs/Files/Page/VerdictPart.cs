@@ -55,7 +55,7 @@ internal static class VerdictPart
             var gone = report.Drones.Where(drone => drone.Lost).CountBy(drone => WorkText.WasStopped(report, drone) ? "stopped" : "lost");
             var whole = extras is { IsLive: true, Duration: { } planned } ? Figures.Clock(planned) : "load";
             var failed = report.Totals.Failed > 0 ? $", {Figures.Count(report.Totals.Failed)} failed" : "";
-            var rate = Figures.Rate(report.Totals.Rate, report.RateUnit);
+            var rate = Figures.Rate(report.Totals.Rate, report.TotalsUnit);
             var noun = report.Totals.Finished == 1 ? "iteration" : "iterations";
             page.Add($"<span><b>{Figures.Clock(report.RunTime)}</b> of {whole}{warmUp}</span>");
             page.Add($"<span><b>{Figures.Count(report.Totals.Finished)}</b> {noun}, {rate}{failed}</span>");
