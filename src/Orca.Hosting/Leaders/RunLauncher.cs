@@ -66,7 +66,7 @@ internal sealed class RunLauncher(
         LoadTestResult? result = null;
         var written = new WrittenFiles();
         FilesSink? files = null;
-        var prometheus = options.Prometheus.IsSet && !settings.Once ? new PrometheusSource(options.Prometheus, clock, run.Stopping) : null;
+        var prometheus = CreatePrometheus(run, settings);
         try
         {
             if (options is { WatchesTarget: true, FindsLeaks: false }
@@ -106,9 +106,7 @@ internal sealed class RunLauncher(
             {
                 Spec = Finish(prepared.Spec, settings, leading.Sinks),
                 LeaderSendsPackages = options.SendPackages && leading.Sender is not null,
-                Warnings = prepared.Plan.TargetMetrics.IsEmpty || prometheus is not null || settings.Once
-                    ? prepared.Warnings
-                    : [.. prepared.Warnings, NoPrometheus],
+                Warnings = [.. prepared.Warnings, .. WarnOfUnreadMetrics(prepared.Plan, settings)],
             };
             if (connector != shared && !prepared.Plan.Locations.IsEmpty)
             {
@@ -138,8 +136,10 @@ internal sealed class RunLauncher(
             await ended.CancelAsync().ConfigureAwait(false);
             await working.WaitAsync(DronesTimeout, clock, run.Abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             KeepFiles(written, result, run, settings);
-            await ((diagnosis as IAsyncDisposable)?.DisposeAsync() ?? default).ConfigureAwait(false);
-            await (prometheus?.DisposeAsync() ?? default).ConfigureAwait(false);
+            foreach (var source in ((IRunSink?[])[diagnosis, prometheus]).OfType<IAsyncDisposable>())
+            {
+                await source.DisposeAsync().ConfigureAwait(false);
+            }
         }
     });
 
@@ -198,6 +198,12 @@ internal sealed class RunLauncher(
             }
         }
     }
+
+    private PrometheusSource? CreatePrometheus(OrcaRun run, RunSettings settings) =>
+        settings is { Host.Prometheus.IsSet: true, Once: false } ? new(settings.Host.Prometheus, clock, run.Stopping) : null;
+
+    private static string[] WarnOfUnreadMetrics(RunPlan plan, RunSettings settings) =>
+        plan.TargetMetrics.IsEmpty || settings.Host.Prometheus.IsSet || settings.Once ? [] : [NoPrometheus];
 
     private static Problem? Refuse(RunPlan plan, RunSettings settings) =>
         settings.Host.Allowed.Refuse(plan) ?? (settings.Once ? null : CheckThresholds(plan, settings.Host, settings.Watch.HasHook));

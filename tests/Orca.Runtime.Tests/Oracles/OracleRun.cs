@@ -12,6 +12,7 @@ using Orca.Plans.Schedule;
 using Orca.Results;
 using Orca.Results.Merging;
 using Orca.Results.Reporting;
+using Orca.Results.Verdicts;
 using Orca.Swarm;
 using Orca.Tests.Execution;
 using Orca.Tests.Simulation;
@@ -173,7 +174,7 @@ internal sealed class OracleRun
                 ending = ending with { RunTime = plan.After(changes).Duration };
             }
 
-            var isBroken = ledger.IsTargetUnreachable() || ledger.BrokenAbortingThresholds().Count > 0 || follower is { Failed: not null };
+            var isBroken = MustEnd(ledger, follower);
             var isDone = drones.TrueForAll(drone => drone.IsOver || drone.Engine.IsDone);
             var lacksFiles = !isBroken && Case.Links.Any(link => link.Trouble == Trouble.NoFiles && at.TotalSeconds == link.At + 3);
             if (at < ending.RunTime && (isBroken || isDone || lacksFiles))
@@ -193,6 +194,9 @@ internal sealed class OracleRun
         WasEndedByRule = ending.AbortedByThreshold;
         return ledger.Complete(ending with { Failures = [.. drones.Select(drone => drone.Failure).OfType<PartFailure>()] });
     }
+
+    private static bool MustEnd(RunLedger ledger, ReadyFollower? follower) =>
+        ledger.IsTargetUnreachable() || ledger.BrokenAbortingThresholds().Count > 0 || follower is { Failed: not null };
 
     private ReportedDrone Describe(MemberKey key, int rank) => Case.Links.ElementAtOrDefault(rank) is { } link
         ? new(key.Drone, key.Life, rank, $"host{rank}")

@@ -196,7 +196,7 @@ internal sealed class SnapshotReader
             }
         }
 
-        FailIf(fields.Failed || precision == 0 || (delay is not null && delay.Precision != precision));
+        FailIf(fields.Failed || !HasPrecision(delay, precision));
         if (!Failed)
         {
             _health = new()
@@ -217,6 +217,8 @@ internal sealed class SnapshotReader
             };
         }
     }
+
+    private static bool HasPrecision(Histogram? delay, int precision) => precision > 0 && (delay is null || delay.Precision == precision);
 
     private void Attachment(WireReader fields)
     {

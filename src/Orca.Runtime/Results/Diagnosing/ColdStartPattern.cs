@@ -52,7 +52,7 @@ internal static class ColdStartPattern
         var after = report.WarmUp > TimeSpan.Zero ? " after the warm-up" : "";
         var (length, verb) = to - begin.From == TimeSpan.FromSeconds(1) ? ("second", "was") : (Figures.Clock(to - begin.From), "were");
         var first = $"the first {length}{timeline.Of(timeline.Iterations)}{after} {verb} slow";
-        var warmUp = to - (timeline.Scenario.Period?.WarmUpFrom ?? TimeSpan.Zero);
+        var warmUp = to - timeline.WarmUpFrom;
         return new()
         {
             Kind = Kind,

@@ -16,6 +16,9 @@ internal sealed class ScenarioTimeline(RunReport report, int index)
 
     public ScenarioReport Scenario => report.Scenarios[index];
 
+    /// <inheritdoc cref="ScenarioPeriod.WarmUpFrom"/>
+    public TimeSpan WarmUpFrom => Scenario.Period?.WarmUpFrom ?? TimeSpan.Zero;
+
     public List<Moment> Moments => field ??=
     [
         .. report.Intervals

@@ -27,9 +27,12 @@ internal static class ThresholdAdvice
             ? "Check that Orca watched the process for the whole time."
             : "Check that each leader had --prometheus, that Prometheus kept scraping, and that the query always has a value.");
 
-    public static Advice For(Threshold planned, ThresholdResult result, JudgedWork judged)
+    public static Advice For(Threshold planned, ThresholdResult result, JudgedWork judged) =>
+        ForSubject(planned, result, judged.For(planned)) ?? ForWork(planned, result, judged.For(planned));
+
+    /// <summary>Returns the advice that follows from what the threshold names, or null.</summary>
+    private static Advice? ForSubject(Threshold planned, ThresholdResult result, JudgedWork judged)
     {
-        judged = judged.For(planned);
         if (ThresholdEvaluator.FindUnknownLocation(planned, judged) is not null)
         {
             return new("check-location", "Correct the threshold, or start a drone with that --location.");
@@ -53,6 +56,12 @@ internal static class ThresholdAdvice
                 : Charts;
         }
 
+        return null;
+    }
+
+    private static Advice ForWork(Threshold planned, ThresholdResult result, JudgedWork judged)
+    {
+        var (work, statistic) = (judged.FindScenario(planned.Scenario)!, planned.Statistic);
         if (statistic.Work is { } kind && result.Value is not null)
         {
             var lead = CountText.LeadOverLimit(kind, [.. CountThresholds.ListItems(planned, judged)], result.Value.Value - result.Limit)
