@@ -11,17 +11,20 @@ namespace Orca.Hosting.Commands;
 /// <summary>The options of a run. They mean the same for the orca command and for a program.</summary>
 internal static class RunOptions
 {
-    public static readonly CommandOption Rate =
-        new("--rate", "n",
-            "Start this many iterations per second in each scenario, or in the workload (open model), such as 50 or 3600/h.",
-            (options, text) => options.Load.Rate = text)
+    public static readonly CommandOption Rate = new(
+        "--rate",
+        "n",
+        "Start this many iterations per second in each scenario, or in the workload (open model), such as 50 or 3600/h.",
+        (options, text) => options.Load.Rate = text)
     {
         Check = text => ValueText.TryParseRate(text, out var rate, out var fault) && rate is 0 or > PlanLimits.MaxRate ? "isn't a valid rate. Write more than 0, and at most 1,000,000/s." : fault,
     };
 
-    public static readonly CommandOption Users =
-        new("--users", "n", "Run this many virtual users in each scenario, or in the workload (closed model).",
-            (options, text) => options.Load.Users = Read<int>(text))
+    public static readonly CommandOption Users = new(
+        "--users",
+        "n",
+        "Run this many virtual users in each scenario, or in the workload (closed model).",
+        (options, text) => options.Load.Users = Read<int>(text))
     {
         Check = Between(1, PlanLimits.MaxUsers, "isn't a number of users. Write 1 to 1,000,000."),
     };

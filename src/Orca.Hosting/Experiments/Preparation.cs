@@ -1,5 +1,5 @@
-using Orca.Results;
 using Orca.Plans;
+using Orca.Results;
 
 namespace Orca.Hosting.Experiments;
 

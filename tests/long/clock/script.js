@@ -1,4 +1,5 @@
 // The same load as load.cs. It writes when its warm-up ended, and its p99 from then on, to k6.txt.
+/* global __ENV */
 import http from 'k6/http';
 
 const duration = `${__ENV.SECONDS}s`;

@@ -5,7 +5,7 @@
 start_prometheus() {
   install_missing prometheus htpasswd=apache2-utils
   prometheus="127.0.0.1:${scrape_port:=$(free_ports 1)}"
-  echo "{ scrape_configs: [{ job_name: shop, scrape_interval: $1s, static_configs: [{ targets: ['${target#http://}'] }] }] }" >scrape.yml
+  echo "scrape_configs: [{ job_name: shop, scrape_interval: $1s, static_configs: [{ targets: ['127.0.0.1:${port:?}'] }] }]" >scrape.yml
   echo "basic_auth_users: { orca: '$(htpasswd -nbBC 4 '' open-sesame | tr -d ':\n')' }" >web.yml
   serve prometheus.log "$scrape_port" prometheus --config.file scrape.yml --web.config.file web.yml --web.listen-address "$prometheus" \
     --storage.tsdb.path "tsdb-$1"

@@ -218,7 +218,8 @@ internal sealed partial record TrialRules(Scenario Scenario, ImmutableArray<Thre
 
     // A rare step needn't occur in so short a trial.
     private static bool IsOfRareStep(VerdictReason reason, CapacityTrial trial, RunReport report) =>
-        trial.Kind == TrialKind.Recover && report.Thresholds.Any(threshold => threshold.Text == reason.Threshold && threshold.Value is null);
+        trial.Kind == TrialKind.Recover
+        && report.Thresholds.Any(threshold => threshold.Text == reason.Threshold && threshold.Value is null);
 
     [GeneratedRegex(@"^swarm\s+", RegexOptions.IgnoreCase)]
     private static partial Regex SwarmPrefix();

@@ -159,7 +159,8 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
     }
 
     // .NET hides the socket of a proxy's tunnel.
-    private static ReactorStream? FindSocket(Stream stream) => stream is SslStream tls ? FindSocket(InnerOf(tls)) : stream as ReactorStream;
+    private static ReactorStream? FindSocket(Stream stream) =>
+        stream is SslStream tls ? FindSocket(InnerOf(tls)) : stream as ReactorStream;
 
     // The property is protected.
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_InnerStream")]

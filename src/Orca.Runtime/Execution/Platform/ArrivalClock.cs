@@ -1,7 +1,7 @@
 namespace Orca.Execution.Platform;
 
 /// <summary>Knows when the bytes that were read from a TCP socket had arrived. Its answer can be too late, but never too early.</summary>
-/// <remarks>The kernel stamps each packet with the wall clock. Where a stamp is in doubt, the bytes count as arrived at the read.</remarks>
+/// <remarks>The kernel stamps each packet with the wall clock. If a stamp is in doubt, the bytes count as arrived at the read.</remarks>
 internal sealed class ArrivalClock(int socket, TimeProvider time)
 {
     // Trusting a stamp takes another system call, which a shorter wait isn't worth.

@@ -30,7 +30,8 @@ internal static partial class SocketCalls
         Transfer(IsX64 ? 44 : 206, socket, bytes, bytes.Length, bytes.Length, NoSignal);
 
     // recvfrom(2)
-    public static int Receive(int socket, Span<byte> buffer) => Transfer(IsX64 ? 45 : 207, socket, buffer, buffer.Length, buffer.Length, 0);
+    public static int Receive(int socket, Span<byte> buffer) =>
+        Transfer(IsX64 ? 45 : 207, socket, buffer, buffer.Length, buffer.Length, 0);
 
     /// <summary>Receives with recvmsg(2). The stamp is that of the last packet, in nanoseconds since 1970, or 0.</summary>
     public static unsafe int Receive(int socket, Span<byte> buffer, out long stamp)

@@ -92,7 +92,8 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
         [
             (GeneratorTrouble.OutOfResource, _place.MachineLimits.Count > 0),
             (GeneratorTrouble.CutOff, run.Unreachable.Concat(run.CutOff).Any(drone => drone.IsIn(one.Planned?.Location))),
-            (GeneratorTrouble.MissingLoad, LacksLoad(_place, CountExcessAmount()) || (run.EndedEarly && one.Result is not { EndedRun: true })),
+            (GeneratorTrouble.MissingLoad,
+                LacksLoad(_place, CountExcessAmount()) || (run.EndedEarly && one.Result is not { EndedRun: true })),
             (GeneratorTrouble.ExpiredToken, _place.Judged.Swarm.Tokens?.Lapsed > 0),
         ];
         return troubles.Where(each => each.HasIt).Select(each => each.Trouble);

@@ -81,7 +81,8 @@ internal static class LoadChangeRules
         return named.MaxBy(scenario => scenario.End) is { } last && last.End <= change.From
             ? new($"'{last.Name}' ends after {Figures.Clock(last.End)}, before the change could apply.")
             : named.Where(scenario => scenario.End > change.From)
-                .Select(scenario => CheckScenario(scenario, change.From, change.LoadOf(scenario))).FirstOrDefault(problem => problem is not null);
+                .Select(scenario => CheckScenario(scenario, change.From, change.LoadOf(scenario)))
+                .FirstOrDefault(problem => problem is not null);
     }
 
     private static Problem? CheckScenario(Scenario scenario, TimeSpan from, ManualLoad load)

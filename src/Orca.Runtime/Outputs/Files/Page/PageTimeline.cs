@@ -160,7 +160,8 @@ internal static class PageTimeline
     private static string KindOf(LoadStage stage) =>
         stage switch { RateStage => "rate", UsersStage => "users", IterationsStage => "iterations", _ => "pause" };
 
-    private static string Label(LoadStage stage) => (stage.Name is null ? "" : $"{stage.Name}: ") + WorkText.SayLoad(stage, between: "→");
+    private static string Label(LoadStage stage) =>
+        (stage.Name is null ? "" : $"{stage.Name}: ") + WorkText.SayLoad(stage, between: "→");
 
     private sealed record LaneItem(string Kind, string Label, TimeSpan From, TimeSpan To);
 }
