@@ -51,6 +51,26 @@ public sealed class HostsExampleTests
         Assert.Equal(verdict, Run(shop with { Limits = [new("shop", null, "http.p99", limit)] }).Verdict);
     }
 
+    [Theory]
+    [InlineData("max", "< 400ms", Verdict.Failed)]
+    [InlineData("mean", "< 40ms", Verdict.Failed)]
+    [InlineData("mean", "< 100ms", Verdict.Passed)]
+    public void Threshold_OneRequestHangsPastTheGrace_CountsItAlsoOnADroneWithSmallDelays(string statistic, string limit, Verdict verdict)
+    {
+        var shop = Shop(new Link(0.001, Trouble.NoCpu) { Delay = 0.005 })
+            .With(script => script with { Load = [Load.Rate(20).For(seconds: 6)] });
+        var run = new OracleRun(shop with
+        {
+            Target = new() { OutlierEvery = 101, Outlier = 100 },
+            Limits = [new("shop", null, statistic, limit)],
+            Grace = 5,
+            Timeout = 30,
+        });
+
+        // A raised bound leaves the simulated drone's full CPU out of the verdict.
+        Assert.Equal(verdict, run.Run(run.Plan with { Limits = new() { Lateness = TimeSpan.FromMilliseconds(3) } }).Verdict);
+    }
+
     [Fact]
     public void Threshold_OnlyAFarDroneBreaksIt_FailsAndNamesTheDistance()
     {

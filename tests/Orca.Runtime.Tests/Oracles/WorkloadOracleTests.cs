@@ -63,7 +63,9 @@ public sealed class WorkloadOracleTests
         var stage = seed % mix.Arrivals.Count;
         var (report, log) = mix.Run($"*/* max < 500ms during part{stage}", $"*/* max < 500ms during stage {stage + 1}");
 
+        // What begins after the last stage belongs to it.
         var (from, to) = mix.ListStages(report)[stage];
+        to = stage == mix.Arrivals.Count - 1 ? double.MaxValue : to;
         var slow = log.Where(line => IsIn(line, from, to) && line.Answered - line.Arrived >= 0.5).Select(line => line.Path).Distinct();
 
         // The step 'open' has only the first request.

@@ -23,7 +23,8 @@ public sealed class VerdictRuleTests
         var report = run.Finish(1);
 
         Assert.Equal(verdict, report.Verdict);
-        const string Reason = "It was 4 ms, but 104 ms with the waits inside Orca, which kept the users from sending their whole load.";
+        const string Reason =
+            "It was 4 ms, but up to 104 ms with the waits inside Orca, which kept the users from sending their whole load.";
         Assert.Equal(verdict == Verdict.Invalid ? Reason : null, report.Thresholds[0].Reason);
         Assert.Empty(VerdictScript.Check(report));
     }

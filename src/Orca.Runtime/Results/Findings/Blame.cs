@@ -35,7 +35,7 @@ internal sealed class Blame(RunOutcome run)
             (_, DataGap.MissingSamples) => But(TargetThresholds.FindGap(threshold.Planned!, threshold.Result, run.Judged)!),
             (_, DataGap.Uncounted) => But("the counts are incomplete").Adding(CountThresholds.FindGap(threshold.Planned!, run.Judged)!),
             (_, DataGap.LostRows) => But("the other drones ran out of unique rows"),
-            (_, DataGap.StarvedUsers) => But($"{Figures.Time(new DataGaps(run, threshold).WithWaits)} with the waits inside Orca, "
+            (_, DataGap.StarvedUsers) => But($"up to {Figures.Time(new DataGaps(run, threshold).WithWaits)} with the waits inside Orca, "
                 + "which kept the users from sending their whole load"),
             (GeneratorTrouble.ExpiredToken, _) => But("some requests had no valid token"),
             (GeneratorTrouble.Busy, _) => But(DescribeBusy(threshold.Facts!)),

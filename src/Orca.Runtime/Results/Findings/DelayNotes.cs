@@ -1,3 +1,4 @@
+using Orca.Measurement;
 using Orca.Results.Facts;
 using Orca.Results.Text;
 using static Orca.Results.Text.Phrases;
@@ -19,7 +20,7 @@ internal static class DelayNotes
         foreach (var (index, work) in run.Totals.Measured.Index().Where(one => one.Item.Finished > 0 && !delays.KeptUp(one.Item)))
         {
             var (name, measured) = (run.Plan.Scenarios[index].Name, delays.Measure(work));
-            var (delay, p99) = (Math.Min(measured.Own, measured.Judged), measured.Judged);
+            var (delay, p99) = (Math.Min(measured.Own, measured.Judged - FindTargetsPart(work)), measured.Judged);
             var limits = run.Thresholds.Where((_, i) => run.Plan.Thresholds[i].IsAbout(name)).ToList();
             var canMatter = limits.Count == 0
                 || limits.Exists(limit => limit.Unit == "ms" ? delay >= ThresholdResult.NotableShare * limit.Limit : limit.Unit == "/s");
@@ -33,6 +34,13 @@ internal static class DelayNotes
             }
         }
     }
+
+    /// <summary>Returns the milliseconds that the target took at least in each iteration, if the kernel's clock has timed all.</summary>
+    private static double FindTargetsPart(ScenarioMeasurement work) =>
+        work.Endpoints.Values.Select(endpoint => endpoint.Http).ToList() is [_, ..] all
+        && work.Requests.Sum(http => http.ByKernel) >= work.Finished && all.TrueForAll(http => http.Failed == 0)
+            ? all.Min(http => TimeStatistics.Milliseconds(http.Total.Min))
+            : 0;
 }
 
 /// <summary>The drones' part of a p99. A run that passed leaves it out, unless it can matter to a threshold.</summary>

@@ -100,7 +100,7 @@ internal sealed class FirstSentence(RunOutcome run, List<RunFinding> findings)
 
         if (failed == 0)
         {
-            return "That leaves the threshold undecided.";
+            return first.Severity == Severity.Invalid ? "That leaves the threshold undecided." : "The threshold is undecided.";
         }
 
         // A stop or missing load doesn't make a threshold fail.

@@ -64,7 +64,26 @@ internal static class ThresholdJudge
             return result.Saying($"is unknown, because {gap}. No percentile above {highest} is known.") with { Unknown = true };
         }
 
-        return Holds(threshold.Operator, value, limit) ? result with { Passed = true } : result.Saying($"{Was(result)}.");
+        return Holds(threshold.Operator, value, limit) ? AddCutWork(threshold, result, work) : result.Saying($"{Was(result)}.");
+    }
+
+    // An interrupted iteration took the grace period at least, so a mean mustn't pass by the others alone.
+    private static ThresholdResult AddCutWork(Threshold threshold, ThresholdResult held, JudgedWork work)
+    {
+        var isMeanOfAll = threshold is { Step: null, IsOfStage: false, Operator: "<" or "<=" }
+            && threshold.Statistic is { Kind: StatisticKind.Mean, Of: null, OfRequests: null, Ok: null, OfActive: false };
+        if (isMeanOfAll && work.FindScenario(threshold.Scenario) is { } set
+            && set.Interrupted - set.InterruptedThinking is > 0 and var cut)
+        {
+            var least = ((held.Value!.Value * held.Times) + (work.Plan.Grace.TotalMilliseconds * cut)) / (held.Times + cut);
+            if (!Holds(threshold.Operator, least, held.Limit))
+            {
+                var text = $"was at least {Figures.Time(least)}, with {Figures.Count(cut, "interrupted iteration")}.";
+                return held.Saying(text) with { Value = least, Margin = GetMargin(threshold, least, held.Limit), Excess = cut };
+            }
+        }
+
+        return held with { Passed = true };
     }
 
     public static string Was(ThresholdResult result) => $"was {Figures.Value(result)}{(result.Few ? ", based on few samples" : "")}";

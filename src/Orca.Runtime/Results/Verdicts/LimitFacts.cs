@@ -102,7 +102,8 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
     private GeneratorDelay MeasureAmount()
     {
         // Work that the end has cut took the grace period at least.
-        var isCut = _set.Finished == 0 || one.Rule == Rule.PollsUnfinished;
+        var isHiddenByCuts = one.Result is { Unknown: true } && _set is { Interrupted: > 0, Dropped: 0, Missed: 0 };
+        var isCut = _set.Finished == 0 || one.Rule == Rule.PollsUnfinished || isHiddenByCuts;
         var time = Math.Max(DroneDelays.ReadUsualTime(_set), isCut ? run.Plan.Grace.TotalMilliseconds : 0);
         return Measure(time, CountExcessAmount());
     }
