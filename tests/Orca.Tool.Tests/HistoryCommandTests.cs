@@ -17,7 +17,7 @@ public sealed class HistoryCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(16, ExitCode.Invalid, "Too few runs to find a change: 7 valid runs of main, and Orca needs 8.")]
+    [InlineData(16, ExitCode.Invalid, "Too few runs to find a change: 7 valid runs of main. Orca needs 8 for that, and 10 to pass a check.")]
     [InlineData(18, ExitCode.Invalid, "has too few runs: a pass needs 10.")]
     [InlineData(19, ExitCode.Passed, "No lasting change in 10 valid runs of main.")]
     [InlineData(20, ExitCode.Failed, "FAILED: shop/step 03 became slower within the last 5 runs.")]

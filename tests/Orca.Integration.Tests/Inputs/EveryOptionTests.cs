@@ -220,7 +220,7 @@ public sealed class EveryOptionTests
     public void Option_Repeated_HasOnlyItsLastValueUnlessTheHelpSaysOtherwise()
     {
         string[] values = ["7", "9", "17", "19", "a=1", "b=2", "a:1", "b", "c", "7s", "9s", "basic", "digest", "Process", "InProcess"];
-        values = [.. values, "a:1:127.0.0.1", "b:1:127.0.0.1"];
+        values = [.. values, "a:1:127.0.0.1", "b:1:127.0.0.1", "http://a", "http://b"];
         var all = Commands.SelectMany(command => command.Options).Select(CommandOption.Of).OfType<CommandOption>().Distinct();
 
         Assert.All(all.Where(option => option is { Value: not null, Apply: not null }), option =>

@@ -71,6 +71,17 @@ public sealed class HostsExampleTests
         Assert.Equal(verdict, run.Run(run.Plan with { Limits = new() { Lateness = TimeSpan.FromMilliseconds(3) } }).Verdict);
     }
 
+    [Theory]
+    [InlineData("count", "> 6", Verdict.Failed)]
+    [InlineData("rate", "> 600/s", Verdict.Invalid)]
+    public void Threshold_ABusyDroneHasDoneAllIterations_DoubtsTheirRateButNotTheirCount(string statistic, string limit, Verdict verdict)
+    {
+        var shop = Shop(new Link(0.001, Trouble.NoCpu) { Delay = 0.1 })
+            .With(script => script with { Load = [Load.Iterations(6, users: 1).For(seconds: 10)] });
+
+        Assert.Equal(verdict, Run(shop with { Limits = [new("shop", null, statistic, limit)] }).Verdict);
+    }
+
     [Fact]
     public void Threshold_OnlyAFarDroneBreaksIt_FailsAndNamesTheDistance()
     {

@@ -22,6 +22,9 @@ internal static class TargetThresholds
                     unit);
     }
 
+    public static bool HasGap(Threshold threshold, ThresholdResult result, JudgedWork work) =>
+        FindGap(threshold, result, work) is not null;
+
     /// <summary>Returns why the samples can't decide a threshold, or null. A gap can't mend a peak that is beyond its limit.</summary>
     public static string? FindGap(Threshold threshold, ThresholdResult result, JudgedWork work)
     {

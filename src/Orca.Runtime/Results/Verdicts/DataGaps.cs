@@ -37,7 +37,7 @@ internal sealed class DataGaps(RunOutcome run, Violation one)
     private DataGap? FindIn(Threshold planned, ThresholdResult result) => result switch
     {
         { Passed: false } when planned.IsOfStage && _work.FindStage(planned) is null => DataGap.StageInWarmUp,
-        _ when TargetThresholds.FindGap(planned, result, _work) is not null => DataGap.MissingSamples,
+        _ when TargetThresholds.HasGap(planned, result, _work) => DataGap.MissingSamples,
         _ when DependsOnMissingMessages(planned, result) => DataGap.MissingMessages,
         _ when ClockError > 0 && Math.Abs(result.Value!.Value - result.Limit) <= ClockError => DataGap.Clocks,
         _ when CountThresholds.IsInDoubt(planned, result, run.Judged) => DataGap.Uncounted,

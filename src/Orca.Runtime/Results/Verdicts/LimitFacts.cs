@@ -75,9 +75,13 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
         { IsTime: true } when IsUpperLimit => LimitType.Time,
         _ when statistic.Kind == StatisticKind.Stuck => LimitType.Time,
         _ when statistic.Kind == StatisticKind.Dropped => LimitType.Amount,
-        _ when ThresholdJudge.IsAmount(statistic) && !one.Planned!.InPercent && result.Value <= result.Limit => LimitType.Amount,
+        _ when result.Value <= result.Limit && GrowsWithSpeed(statistic) => LimitType.Amount,
         _ => LimitType.Observation,
     };
+
+    // Once a fixed number of iterations is done, a faster drone would have counted no more.
+    private bool GrowsWithSpeed(Statistic statistic) => ThresholdJudge.IsAmount(statistic) && !one.Planned!.InPercent
+        && (one.Result!.Unit == "/s" || run.Plan.Iterations is not { } planned || run.Judged.Swarm.Finished < planned);
 
     // What never occurred although whole iterations passed is a mistake in the threshold, or in the target.
     private bool NeverOccurred() => _set.Passed > 0 && !run.EndedEarly
