@@ -10,7 +10,8 @@ internal static class ShopEndpoints
         app.UseMiddleware<RequestCounting>();
         MapHabits(app);
         MapShop(app);
-        MapSteering(app);
+        MapSteering(app.MapGroup("").ExcludeFromDescription());
+        app.MapOpenApi();
     }
 
     private static void MapHabits(WebApplication app)
@@ -27,11 +28,14 @@ internal static class ShopEndpoints
         app.MapGet("/fail", (int every = 1) =>
             Interlocked.Increment(ref failing) % Math.Max(every, 1) == 0
                 ? Results.Text("This one fails.", statusCode: StatusCodes.Status500InternalServerError)
-                : Results.Text(Hello));
+                : Results.Text(Hello)).ExcludeFromDescription();
     }
 
     private static void MapShop(WebApplication app)
     {
+        app.MapGet("/items", () => Catalog.Find(""));
+        app.MapGet("/items/{item}", (int item) =>
+            Array.Find(Catalog.Find(""), sold => sold.Item == item) is { } found ? Results.Json(found) : Results.NotFound());
         app.MapGet("/search", (string q, TimeProvider clock) => new SearchAnswer(q, clock.GetUtcNow(), Catalog.Find(q)));
         app.MapPost("/basket", (BasketLine line, HttpContext context) =>
         {
@@ -58,7 +62,7 @@ internal static class ShopEndpoints
         });
     }
 
-    private static void MapSteering(WebApplication app)
+    private static void MapSteering(RouteGroupBuilder app)
     {
         app.MapGet("/freeze", [Uncounted] (FreezeGate gate, int ms = 1000, int at = 0) =>
         {

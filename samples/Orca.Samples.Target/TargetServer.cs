@@ -35,6 +35,7 @@ public sealed class TargetServer : IAsyncDisposable
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(options).AddSingleton(TimeProvider.System).AddSingleton<TargetLog>().AddSingleton<FreezeGate>();
+        builder.Services.AddOpenApi();
 
         var address = IPAddress.TryParse(options.Http.Host.Trim('[', ']'), out var given) ? given : IPAddress.Loopback;
 

@@ -20,7 +20,10 @@ internal static class RequestOptions
     public static readonly CommandOption Body = new("--body", "text|@file", "The body of the request to a URL.") { IsPrivate = true };
 
     public static readonly CommandOption Only = new(
-        "--only", "name|number", "Send only this request of a .http file, and those whose values it needs. Can be repeated.");
+        "--only",
+        "name|number",
+        "Send only this request of a .http file, and those whose values it needs. Can be repeated. For 'orca new', it can also be a tag "
+        + "or an operation of an OpenAPI document.");
 
     public static readonly CommandOption Login = new("--login", "file", "A .http file that each user sends once, before its first iteration.");
 

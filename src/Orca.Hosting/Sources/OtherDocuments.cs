@@ -35,9 +35,9 @@ internal static partial class OtherDocuments
         (["devDependencies"], "a list of packages", NameATest),
     ];
 
-    public static Problem OpenApi { get; } = new("An OpenAPI document lists endpoints, but not what a user does with them.")
+    public static Problem OpenApi { get; } = new("An OpenAPI document lists endpoints, and is no test yet.")
     {
-        Advice = Rewrite,
+        Advice = "Write one from it with 'orca new --from FILE --target URL'.",
     };
 
     /// <summary>Returns what a file is and what to do with it, or null if it may be a plan.</summary>

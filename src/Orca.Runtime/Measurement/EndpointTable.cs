@@ -1,11 +1,12 @@
 using System.Buffers;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Orca.Plans;
 
 namespace Orca.Measurement;
 
 /// <summary>Gives numbers to the endpoints of a scenario, such as <c>GET /posts/{id}</c>. Thread-safe.</summary>
-/// <remarks>An endpoint's name follows from the address alone, so that all drones agree. Only a new name allocates.</remarks>
+/// <remarks>An endpoint's name follows from the address and the plan, so that all drones agree. Only a new name allocates.</remarks>
 internal sealed class EndpointTable(Func<string, string> mask)
 {
     public const int Cap = 200;
@@ -21,6 +22,9 @@ internal sealed class EndpointTable(Func<string, string> mask)
 
     private readonly NameTable _names = new(mask, Cap);
 
+    /// <summary>Gets or sets the templates that name paths. Set them before the first request.</summary>
+    public RouteTable? Routes { get; set; }
+
     public string NameOf(int number) => _names.NameOf(number);
 
     /// <summary>Returns the number of an endpoint that the test has named.</summary>
@@ -30,21 +34,21 @@ internal sealed class EndpointTable(Func<string, string> mask)
     public int NumberOf(string method, Uri address, Uri? target)
     {
         var name = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture, stackalloc char[128]);
-        Write(ref name, method, address, target);
+        Write(ref name, method, address, target, Routes);
         var number = _names.NumberOf(name.Text);
         name.Clear();
         return number;
     }
 
     /// <summary>Returns the name of an endpoint, with its host unless that is the target's.</summary>
-    public static string Name(string method, Uri address, Uri? target = null)
+    public static string Name(string method, Uri address, Uri? target = null, RouteTable? routes = null)
     {
         var name = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture);
-        Write(ref name, method, address, target);
+        Write(ref name, method, address, target, routes);
         return name.ToStringAndClear();
     }
 
-    private static void Write(ref DefaultInterpolatedStringHandler name, string method, Uri address, Uri? target)
+    private static void Write(ref DefaultInterpolatedStringHandler name, string method, Uri address, Uri? target, RouteTable? routes)
     {
         name.AppendLiteral(method);
         name.AppendLiteral(" ");
@@ -61,6 +65,12 @@ internal sealed class EndpointTable(Func<string, string> mask)
         // The handler needs this text too, and the address keeps it.
         var path = address.PathAndQuery.AsSpan();
         path = (path.IndexOf('?') is >= 0 and var query ? path[..query] : path).TrimStart('/');
+        if (routes?.Find(path) is { } template)
+        {
+            name.AppendLiteral(template);
+            return;
+        }
+
         foreach (var segment in path.Split('/'))
         {
             name.AppendLiteral("/");

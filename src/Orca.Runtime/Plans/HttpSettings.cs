@@ -101,6 +101,9 @@ public sealed record HttpSettings
     /// <summary>Gets what becomes of the requests of other HTTP clients than Orca's. Default: they are watched.</summary>
     public OtherClientMode OtherClients { get; init; }
 
+    /// <summary>Gets the templates that name endpoints, such as <c>/repos/{owner}/{repo}</c>. Default: none, so addresses do.</summary>
+    public ImmutableArray<string> Routes { get; init; } = [];
+
     /// <summary>Gets the names of the secrets that these settings need.</summary>
     internal IEnumerable<string> Secrets => SecretHeaders.Values.Concat([Auth?.PasswordSecret, Auth?.ClientSecretName]).OfType<string>();
 
@@ -109,13 +112,13 @@ public sealed record HttpSettings
 
     internal IEnumerable<ResolvedHost> ResolvedHosts => Resolve.Select(ResolvedHost.Parse).OfType<ResolvedHost>();
 
-    /// <summary>Gets whether the settings choose one of the ends of a connection.</summary>
     /// <summary>Gets the names of the headers that have a secret, or a credential's name. They go only to the target.</summary>
     internal IEnumerable<string> CredentialHeaders =>
         Headers.Where(header => header.Value.Length > 0 && Credentials.IsName(header.Key))
             .Concat(SecretHeaders).Select(header => header.Key);
 
-    internal bool HasRoutes => UnixSocket is not null || !Resolve.IsEmpty || !SourceAddresses.IsEmpty;
+    /// <summary>Gets whether the settings choose one of the ends of a connection.</summary>
+    internal bool ChoosesEnds => UnixSocket is not null || !Resolve.IsEmpty || !SourceAddresses.IsEmpty;
 
     /// <summary>Gets <see cref="Cookies"/>, or null if the plan doesn't name it.</summary>
     internal CookieMode? NamedCookies { get; init; }

@@ -117,6 +117,7 @@ internal static class PlanFingerprint
     private static bool Counts(string scenario, string key, string value) => key switch
     {
         "http" or "maxUsers" or "trust" or "certificate" or "certificateKey" or "unixSocket" or "resolve" or "sourceAddresses" => false,
+        "routes" => false,
         "cookies" => value != "perUser", // Versions before 2.3 left it out.
         "test" => value != scenario && value != TestPackageContents.ProgramTest,
         _ => value != HttpDefaults.GetValueOrDefault(key),

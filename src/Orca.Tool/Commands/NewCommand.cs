@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text;
-using System.Text.RegularExpressions;
 using Orca.Hosting.Commands;
 using Orca.Hosting.Sources;
+using Orca.Tool.Apis;
 using Orca.Tool.Output;
 using Orca.Tool.Recordings;
 using Orca.Tool.Translating;
@@ -11,25 +11,29 @@ using Orca.Tool.Writing;
 namespace Orca.Tool.Commands;
 
 /// <summary><c>orca new</c>: writes a load test in one file.</summary>
-internal sealed partial class NewCommand : ToolCommand
+internal sealed class NewCommand : ToolCommand
 {
     private const string DefaultUrl = "http://localhost:5000/";
 
     private static readonly CommandOption From = new(
-        "--from", "url|file", $"The URL, the .http file, or the .har file whose requests the test sends. Default: {DefaultUrl}.");
+        "--from",
+        "url|file",
+        $"The URL, the .http file, the OpenAPI document, or the .har file whose requests the test sends. Default: {DefaultUrl}.");
 
     private readonly Argument<string> _file = CreateFileArgument();
 
     public NewCommand()
         : base(
             "new",
-            "Writes a load test in C# that sends the requests of a URL, a .http file, or a recording. Overwrites nothing.",
+            "Writes a load test in C# that sends the requests of a URL, a .http file, an OpenAPI document, or a recording. "
+            + "Overwrites nothing.",
             "orca new load.cs --from Shop.http",
+            "orca new load.cs --from http://localhost:5490/openapi/v1.json",
             "orca new load.cs --from visit.har --rehearse --as accounts.csv",
             "orca new load.cs --from https://localhost:5001/products --rate 50 --for 1m")
     {
         Arguments.Add(_file);
-        this.AddOptions([From, .. Consent.Options]);
+        this.AddOptions([From, ApiTest.Writes, .. Consent.Options]);
         this.AddOptions(RequestOptions.All.Except([RequestOptions.Data, RequestOptions.FailOnGraphQlErrors]));
         this.AddOptions([.. RunOptions.Load, RunOptions.Target, RunOptions.Param, RunOptions.Environment]);
         this.AddOptions(HttpOptions.Login);
@@ -41,9 +45,15 @@ internal sealed partial class NewCommand : ToolCommand
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
         var (file, from) = (parsed.GetValue(_file)!, parsed.Get(From) ?? DefaultUrl);
-        if ((NewFile.CheckProgram(file) ?? RefuseOpenApi(from)) is { } unfit)
+        var isDocument = ApiSource.IsDocument(from) && !RecordedTest.IsRecording(from);
+        if ((NewFile.CheckProgram(file) ?? (isDocument ? RefuseForDocument(from, parsed) : RefuseWrites(parsed))) is { } unfit)
         {
             return new CommandOutput(json: false).Problem(unfit);
+        }
+
+        if (isDocument)
+        {
+            return new CommandOutput(json: false).Text(await new ApiTest(from, file, parsed).CreateAsync(ct));
         }
 
         if (!RecordedTest.IsRecording(from))
@@ -81,9 +91,9 @@ internal sealed partial class NewCommand : ToolCommand
 
         if (source.Requests is not { } run)
         {
-            return new Problem($"'--from {from}' is neither a URL nor a .http file nor a .har file.")
+            return new Problem($"'--from {from}' is no URL, .http file, OpenAPI document, or .har file.")
             {
-                Advice = "Write it as https://localhost:5001/products, Shop.http, or visit.har.",
+                Advice = "Write it as https://localhost:5001/products, Shop.http, openapi.json, or visit.har.",
             };
         }
 
@@ -111,12 +121,18 @@ internal sealed partial class NewCommand : ToolCommand
         return $"Created {file}. {needs}Try it with 'orca run {file} --once'.";
     }
 
-    // An address isn't requested, so only its name can tell.
-    private static Problem? RefuseOpenApi(string source) =>
-        OpenApiName().IsMatch(source) || (File.Exists(source) && ReferenceEquals(OtherDocuments.Refuse(source), OtherDocuments.OpenApi))
-            ? OtherDocuments.OpenApi
-            : null;
+    private static Problem? RefuseWrites(ParseResult parsed) => parsed.Has(ApiTest.Writes)
+        ? new("'--writes' is only for an OpenAPI document.") { Advice = "Leave it out, or save the document as a file, and name that." }
+        : null;
 
-    [GeneratedRegex(@"(openapi|swagger)(/[^/]+)?\.(json|ya?ml)$|/api-docs$", RegexOptions.IgnoreCase)]
-    private static partial Regex OpenApiName();
+    private static Problem? RefuseForDocument(string source, ParseResult parsed)
+    {
+        CommandOption[] others = [.. RequestOptions.All.Except([RequestOptions.Header, RequestOptions.Only]), RunOptions.Environment];
+        if (others.Concat(Consent.Options).FirstOrDefault(parsed.Has) is { } option)
+        {
+            return new($"'{option.Name}' isn't for an OpenAPI document.") { Advice = "Leave it out." };
+        }
+
+        return File.Exists(source) && OtherDocuments.Refuse(source) is { } other && other != OtherDocuments.OpenApi ? other : null;
+    }
 }

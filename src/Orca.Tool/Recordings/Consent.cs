@@ -122,7 +122,7 @@ internal sealed class Consent(bool rehearses, bool allowsAll, List<Account> acco
         var files = from file in script.Values.OfType<Computed>()
                     where file.Function == Function.DataFile && !File.Exists(Path.Join(dataFolder, file.Arguments[0].Key))
                     select $"the file {Path.Join(dataFolder, file.Arguments[0].Key)}";
-        var secrets = script.Secrets.Where(name => Player.FindSecret(name) is null).Select(name => $"the variable Orca__Secrets__{name}");
+        var secrets = script.Secrets.Where(name => OneUser.FindSecret(name) is null).Select(name => $"the variable Orca__Secrets__{name}");
         return Sentences.List(files.Concat(secrets)) is not "" and var lacking
             ? new($"Orca didn't rehearse: the test needs {lacking}.") { Advice = "Provide that, or leave out --rehearse." }
             : null;

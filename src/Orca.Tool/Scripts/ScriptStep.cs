@@ -51,6 +51,9 @@ internal abstract record ScriptStep
     };
 }
 
+/// <summary>A comment between steps. A heading has an empty line before it.</summary>
+internal sealed record NoteStep(string Text, bool IsHeading = false) : ScriptStep;
+
 /// <summary>Opens a page by its address.</summary>
 internal sealed record OpenStep(Value Address, bool InNewTab) : ScriptStep;
 

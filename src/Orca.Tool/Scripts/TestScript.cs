@@ -37,7 +37,8 @@ internal sealed record TestScript(RunPlan Plan, List<ScriptStep> Start, List<Scr
         .Union(Plan.Parameters.Keys.Where(key => key == TlsFiles.PasswordParameter));
 
     /// <summary>Gets the names of all secrets that the test needs.</summary>
-    public IEnumerable<string> Secrets => Parameters.Concat([NameOfPassword, NameOfClientSecret]).OfType<string>();
+    public IEnumerable<string> Secrets =>
+        Parameters.Union(Plan.Scenarios[0].Http.SecretHeaders.Values).Concat([NameOfPassword, NameOfClientSecret]).OfType<string>();
 
     public string? NameOfPassword => Auth?.Password is null ? Auth?.PasswordSecret : PasswordSecret;
 

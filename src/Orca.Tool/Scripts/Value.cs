@@ -98,6 +98,9 @@ internal sealed record Captured(string Name, Value? Fallback) : Value;
 /// <summary>A credential, which the test takes from its environment.</summary>
 internal sealed record Secret(string Name) : Value;
 
+/// <summary>A value that the command line of the test can set. A comment says what it is for.</summary>
+internal sealed record TestParameter(string Name, string Default, string Comment) : Value;
+
 /// <summary>A file in a form. A script can send one without a name.</summary>
 internal sealed record SentFile(string? Name, Value Bytes, string Type) : Value;
 

@@ -31,8 +31,8 @@ internal sealed class ProgramWriter(TestScript script)
 
         _code.Add("await LoadTest.Create(args)");
         _code.Depth++;
-        _code.Add([target, .. WriteSecrets(end: ""), .. WriteConnection(Scenario.Http)]);
-        WriteScenario(start: "", end: "");
+        _code.Add([target, .. WriteSecrets(end: ""), .. WriteConnection(Scenario.Http, start: "", end: "")]);
+        WriteScenario(new(_code), start: "", end: "");
         _code.Add([.. Thresholds, ".RunAsync();"]);
         return _code.Finish();
     }
@@ -42,6 +42,7 @@ internal sealed class ProgramWriter(TestScript script)
     {
         _code.Add([$"var test = LoadTest.Create(args){target};", .. Thresholds.Select(threshold => $"test{threshold};")]);
         _code.Add(WriteSecrets(end: ";").Select(secret => $"test{secret}"));
+        _code.Add(WriteConnection(Scenario.Http, start: "test", end: ";"));
         if (script.Language is { } language)
         {
             var headers = $"new Dictionary<string, string> {{ [\"Accept-Language\"] = {Quote(language)} }}";
@@ -54,22 +55,24 @@ internal sealed class ProgramWriter(TestScript script)
             _code.Add($"var users = DataFeed.Circular(test.Data({Quote(file)}).ReadCsv({Row}));");
         }
 
+        var values = new ValueWriter(_code);
+        script.Values.OfType<TestParameter>().ToList().ForEach(values.Declare);
         _code.Add(script.HasAnswers ? [$"var answers = test.Data({Quote(script.AnswersFile)});", ""] : [""]);
-        WriteScenario(start: "await test", end: ".RunAsync();");
+        WriteScenario(values, start: "await test", end: ".RunAsync();");
     }
 
     private IEnumerable<string> WriteSecrets(string end) => script.Parameters.Select(name =>
         $".Plan(plan => plan.Secret({Quote(name)}, {Quote(name)})){end} // From the environment variable Orca__Secrets__{name}.");
 
-    private IEnumerable<string> WriteConnection(HttpSettings http)
+    private IEnumerable<string> WriteConnection(HttpSettings http, string start, string end)
     {
         List<string> settings = [];
         if (http.Auth is { } auth)
         {
-            var (start, members) = ($"Auth = new(Orca.Plans.AuthScheme.{auth.Scheme})", WriteAuth(auth).ToList());
+            var (head, members) = ($"Auth = new(Orca.Plans.AuthScheme.{auth.Scheme})", WriteAuth(auth).ToList());
             settings.AddRange(auth.Scheme == AuthScheme.OAuth2
-                ? [start, .. Block(members.Select(member => $"{member},"), "},")]
-                : [$"{start} {{ {string.Join(", ", members)} }},"]);
+                ? [head, .. Block(members.Select(member => $"{member},"), "},")]
+                : [$"{head} {{ {string.Join(", ", members)} }},"]);
         }
 
         (string Name, string? Path)[] files =
@@ -85,7 +88,20 @@ internal sealed class ProgramWriter(TestScript script)
             settings.Add($"Resolve = [{string.Join(", ", http.Resolve.Select(Quote))}],");
         }
 
-        return settings is [] ? [] : Block(settings, "}))").Prepend(".Plan(plan => plan.Http(new()");
+        settings.AddRange(WriteHeaders(nameof(http.Headers), http.Headers));
+        settings.AddRange(WriteHeaders(nameof(http.SecretHeaders), http.SecretHeaders));
+        if (http.Routes is [_, ..])
+        {
+            settings.Add($"Routes = [{string.Join(Comma, http.Routes.Select(Quote))}],");
+        }
+
+        return settings is [] ? [] : Block(settings, $"}})){end}").Prepend($"{start}.Plan(plan => plan.Http(new()");
+    }
+
+    private static IEnumerable<string> WriteHeaders(string member, IReadOnlyDictionary<string, string> headers)
+    {
+        var pairs = string.Join(Comma, headers.Select(pair => $"[{Quote(pair.Key)}] = {Quote(pair.Value)}"));
+        return pairs is "" ? [] : [$"{member} = new Dictionary<string, string> {{ {pairs} }},"];
     }
 
     private IEnumerable<string> WriteAuth(HttpAuth auth)
@@ -129,11 +145,10 @@ internal sealed class ProgramWriter(TestScript script)
         static string Write(decimal rate) => rate.ToString("0.######", CultureInfo.InvariantCulture) + (decimal.IsInteger(rate) ? "" : "m");
     }
 
-    private void WriteScenario(string start, string end)
+    private void WriteScenario(ValueWriter values, string start, string end)
     {
         _code.Open($"{start}.Scenario({Quote(Scenario.Name)}, {WriteLoad(script.Plan)}, async (user, ct) =>");
         _code.Add(script.HasAnswers ? ["user.Answer(answers);"] : []);
-        var values = new ValueWriter(_code);
         if (script.Start.Count > 0)
         {
             WriteStart(values);

@@ -19,7 +19,12 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         var functions = new LocalFunctions(code, values);
         foreach (var (index, step) in steps.Index().Where(each => !each.Item.IsAlongside))
         {
-            if (step is RequestStep request)
+            if (step is NoteStep note)
+            {
+                code.Add(note.IsHeading && index > 0 ? [""] : []);
+                code.Comment(note.Text);
+            }
+            else if (step is RequestStep request)
             {
                 code.Add(index > 0 ? [""] : []);
                 new RequestWriter(request, code, values).Write([.. _readFrom[step.Number]]);
@@ -32,7 +37,9 @@ internal sealed class StepWriter(TestScript script, List<ScriptStep> steps, Prog
         }
 
         code.Position = null;
-        return functions.Extract();
+
+        // Headings already show the parts of a long block.
+        return steps.Exists(step => step is NoteStep) ? [] : functions.Extract();
     }
 
     private void Write(List<ScriptStep> together)

@@ -29,6 +29,7 @@ internal sealed partial class ValueWriter(ProgramText code)
         new() { [Variable.Name] = "name", [Variable.Password] = "password", [CapturedValues] = "values" };
 
     private readonly Dictionary<Variable, (string Code, bool IsMember)> _inSession = [];
+    private readonly Dictionary<TestParameter, string> _ofParameters = [];
     private (Variable? Variable, string Definition, int Line, int End) _lastDeclared;
 
     /// <summary>Gets the variable that has all <see cref="Captured"/> values.</summary>
@@ -62,6 +63,13 @@ internal sealed partial class ValueWriter(ProgramText code)
         var line = code.Count;
         code.Add($"var {code.Names[variable] = _names[variable] = NewName(variable.Hint)} = {definition};");
         _lastDeclared = (variable, definition, line, code.Count);
+    }
+
+    public void Declare(TestParameter parameter)
+    {
+        code.Comment(parameter.Comment);
+        var name = _ofParameters[parameter] = NewName(parameter.Name);
+        code.Add($"var {name} = test{Link("Parameter", parameter.Name, parameter.Default)};");
     }
 
     /// <summary>Writes the end of a start, which hands variables to the iteration. Returns the name of their parameter.</summary>
@@ -106,6 +114,7 @@ internal sealed partial class ValueWriter(ProgramText code)
         Constant constant => WriteConstant(constant.Json),
         Variable variable => _inSession.GetValueOrDefault(variable).Code ?? _names[variable],
         Secret secret => $"user.Context.Parameters[{Quote(secret.Name)}]!",
+        TestParameter parameter => _ofParameters[parameter],
         Computed computed => code.Write(computed.Function, [.. computed.Arguments.Select(WriteOne)]),
         Generated generated => code.Write(generated.Description),
         Encoded(var text, PartEncoding.Percent) => $"Uri.EscapeDataString({Write(text)})",

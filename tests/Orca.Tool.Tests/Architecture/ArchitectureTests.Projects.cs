@@ -15,7 +15,7 @@ public sealed partial class ArchitectureTests
         ],
         ["Orca.Tool"] =
         [
-            "Output", "Reports", "Packing", "Servers", "Scripts", "Writing", "Translating",
+            "Output", "Reports", "Packing", "Servers", "Scripts", "Writing", "Translating", "Apis",
             "Recordings/Words", "Recordings/Reading", "Recordings/Browser", "Recordings/Selecting", "Recordings/Explaining",
             "Recordings/Circuits", "Recordings/Tracing", "Recordings/Rehearsing", "Recordings", "Commands", Root,
         ],

@@ -68,8 +68,6 @@ public sealed class RecordedTestTests : IDisposable
     }
 
     [Theory]
-    [InlineData("new --from given.har.json", """{"openapi":"3.1.0"}""", "An OpenAPI document")]
-    [InlineData("new --from http://shop.test/swagger/v1/swagger.json", "", "An OpenAPI document")]
     [InlineData("new --from given.har.json", """{"log":{"entries":[""", "breaks in line 1")]
     [InlineData("new --from given.har.json", """{"log":{"entries":[]}}""", "no page or call")]
     [InlineData("new --from given.har.json", """{"log":{"entries":[{"request":{"method":"GET","url":"http://a.test"}}]}}""", "no response")]

@@ -119,7 +119,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
 
     private void Prepare(HttpRequestMessage request)
     {
-        if (request.Version.Major > 2 && _scenario.Settings.HasRoutes)
+        if (request.Version.Major > 2 && _scenario.Settings.ChoosesEnds)
         {
             throw new InvalidOperationException("unixSocket, resolve, and sourceAddresses don't work over HTTP/3. Use HTTP/2.");
         }

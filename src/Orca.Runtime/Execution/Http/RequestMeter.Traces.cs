@@ -25,7 +25,8 @@ internal sealed partial class RequestMeter
     {
         // The table of endpoints keeps a name for good, so it gets none before the request's secrets are known.
         var method = (_request as UserRequest)?.MethodOverride ?? _request!.Method;
-        var name = shares.IsPerEndpoint ? _endpoint ?? EndpointTable.Name(method.Method, _request!.RequestUri!) : "";
+        var routes = user.Load.Recorder.Endpoints.Routes;
+        var name = shares.IsPerEndpoint ? _endpoint ?? EndpointTable.Name(method.Method, _request!.RequestUri!, routes: routes) : "";
         return shares.Pick(user.Load.Recorder.Name, name, _owner.Part);
     }
 

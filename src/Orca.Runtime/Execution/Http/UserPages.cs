@@ -39,7 +39,7 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
     public override string NameOf(Uri address)
     {
         // Outside the test's own steps, a call becomes a step that has the name of its endpoint.
-        var path = EndpointTable.Name("", address, user.Load.Http.Target);
+        var path = EndpointTable.Name("", address, user.Load.Http.Target, user.Load.Recorder.Endpoints.Routes);
         foreach (var name in user.Load.EndpointsInThresholds)
         {
             if (name.EndsWith(path, StringComparison.Ordinal) && !IsInStep)
@@ -155,7 +155,8 @@ internal sealed class UserPages(SimulatedUser user, UserHttp http) : PageMeter
 
     private void NoteLogin() => user.Load.Recorder.Rare.FilledPassword(Interlocked.Exchange(ref _atLogin, null)?.Endpoint);
 
-    private string PathOf(Uri address) => EndpointTable.Name("", address, user.Load.Http.Target).TrimStart();
+    private string PathOf(Uri address) =>
+        EndpointTable.Name("", address, user.Load.Http.Target, user.Load.Recorder.Endpoints.Routes).TrimStart();
 
     /// <summary>To a diagnosis, an action is a request whose endpoint is the name of its step.</summary>
     private sealed class TracedAction : ActionTrace

@@ -1,4 +1,5 @@
 using Orca.Measurement;
+using Orca.Plans;
 
 namespace Orca.Execution.Requests;
 
@@ -43,11 +44,12 @@ internal sealed class OpenEndpoint
     /// <summary>Returns the name for a request, or null if its address must give it.</summary>
     /// <param name="request">The request. A value that is empty or has a slash has changed the shape of its path.</param>
     /// <param name="inThresholds">The endpoints that thresholds name. They stay separate, so that the thresholds find them.</param>
-    public string? NameOf(HttpRequestMessage request, HashSet<string> inThresholds)
+    /// <param name="routes">The plan's routes, which come first; or null.</param>
+    public string? NameOf(HttpRequestMessage request, HashSet<string> inThresholds, RouteTable? routes)
     {
         var path = request.RequestUri!.AbsolutePath;
-        var isSeparate = inThresholds.Count > 0
-            && inThresholds.Contains(EndpointTable.Name(request.Method.Method, request.RequestUri, _target));
+        var isSeparate = routes?.Find(path.AsSpan().TrimStart('/')) is not null
+            || (inThresholds.Count > 0 && inThresholds.Contains(EndpointTable.Name(request.Method.Method, request.RequestUri, _target)));
         return path.Count('/') == _slashes && path.Length > _fixedLength && !isSeparate ? Name : null;
     }
 }

@@ -136,7 +136,8 @@ internal class RequestsTest : ITestWithoutCode
         var user = (SimulatedUser)visit.User;
         user.OwnHttp.LeavesEventsOpen = template is { IsLogin: false, Timeout: null } && !prepared.ReadsBody;
         user.OwnHttp.SendsGraphQl = template.IsGraphQl;
-        if (prepared.FindEndpoint(user.Context.Target!)?.NameOf(request, user.Load.EndpointsInThresholds) is { } endpoint)
+        var routes = user.Load.Recorder.Endpoints.Routes;
+        if (prepared.FindEndpoint(user.Context.Target!)?.NameOf(request, user.Load.EndpointsInThresholds, routes) is { } endpoint)
         {
             user.NameNextRequest(endpoint);
         }

@@ -59,7 +59,7 @@ internal static class HttpReader
     private static string? FindConflict(HttpSettings http) => http switch
     {
         { Version.Major: > 1, Auth.IsForConnections: true } => "NTLM and Negotiate don't work over HTTP/2 or HTTP/3",
-        { Version.Major: > 2, HasRoutes: true } => "unixSocket, resolve, and sourceAddresses don't work over HTTP/3",
+        { Version.Major: > 2, ChoosesEnds: true } => "unixSocket, resolve, and sourceAddresses don't work over HTTP/3",
         _ => null,
     };
 

@@ -17,6 +17,9 @@ internal static class NetworkReader
     public static ImmutableArray<string>? ReadSources(PlanSection section, string key) =>
         ReadList(section, key, [' ', ','], text => ResolvedHost.ParseAddress(text) is not null, "Write IP addresses, such as 10.0.0.5.");
 
+    public static ImmutableArray<string>? ReadRoutes(PlanSection section, string key) =>
+        ReadList(section, key, [' '], RouteTable.IsTemplate, RouteTable.Advice);
+
     public static string? ReadSocket(PlanSection section, string key)
     {
         if (section.Text(key, PlanLimits.MaxTextLength) is not { } path)

@@ -85,6 +85,7 @@ internal static class PlanKeys
         .Add("resolve", Texts(NetworkReader.ReadResolve), x => x.Resolve, (x, value) => x with { Resolve = value })
         .Add("sourceAddresses", Texts(NetworkReader.ReadSources), x => x.SourceAddresses, (x, value) => x with { SourceAddresses = value })
         .Add("connectionLifetime", Time(Millisecond), x => x.ConnectionLifetime, (x, value) => x with { ConnectionLifetime = value })
+        .Add("routes", Texts(NetworkReader.ReadRoutes), x => x.Routes, (x, value) => x with { Routes = value })
         .Add("discardBodies", Flag, x => x.DiscardBodies, (x, value) => x with { DiscardBodies = value })
         .Add("assets", Flag, x => x.Assets, (x, value) => x with { Assets = value })
         .Add("libraries", Flag, x => x.Libraries, (x, value) => x with { Libraries = value }, isAlwaysWritten: true)

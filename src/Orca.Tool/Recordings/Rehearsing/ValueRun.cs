@@ -57,7 +57,7 @@ internal sealed class ValueRun(VirtualUser user, Player player)
         Literal literal => literal.Text,
         Constant constant => JsonElement.Parse(constant.Json),
         Variable variable => _variables.TryGetValue(variable, out var known) ? known : _variables[variable] = Get(variable.Definition!),
-        Secret secret => Player.FindSecret(secret.Name)!,
+        Secret secret => OneUser.FindSecret(secret.Name)!,
         Encoded(var text, PartEncoding.Json) => RequestValues.EncodeJson(Text(text)),
         Encoded encoded => Uri.EscapeDataString(Text(encoded.Text)),
         Structure { Names: { } names } structure => names.Select(Text).Zip(structure.Items.Select(Get)).ToDictionary(),
