@@ -12,7 +12,8 @@ public sealed class OddDocumentTests
 
     private static readonly string[] Names =
     [
-        "id", "name", "class", "user", "ct", "test", "api", "token", "Equals", "1st", "größe", "a b", "a.b[0]", "__x", "", "名前", "{", "}",
+        "id", "name", "class", "user", "ct", "test", "api", "token", "Equals", "1st", "größe", "a b", "a.b[0]", "__x", "", "名前",
+        "{", "}",
         "\"); Injected(); //", "\nInjected();", "\u2028Injected();", "*/ Injected(); /*", "\\", "//evil.test", "@evil.test", "'", "..",
     ];
 
