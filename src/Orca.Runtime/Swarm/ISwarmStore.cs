@@ -21,6 +21,10 @@ internal interface ISwarmStore
     /// <summary>Reads the registers of a hash by name: all, or those with the given names.</summary>
     ValueTask<Outcome<Dictionary<string, Register>>> ReadAsync(string hash, string[]? names, CancellationToken ct);
 
+    /// <summary>Reads all registers of a hash. A store may spare itself sending one that the caller has in the stored version.</summary>
+    ValueTask<Outcome<Dictionary<string, Register>>> ReadAgainAsync(string hash, Register known, CancellationToken ct) =>
+        ReadAsync(hash, null, ct);
+
     /// <summary>Reads one register, but only if it's later than a version.</summary>
     ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct);
 

@@ -45,7 +45,7 @@ internal sealed record MemberRecord
     /// <summary>The run for which it has declined this one for now, or null.</summary>
     public string? MovesTo { get; init; }
 
-    /// <summary>The result of the setup for the swarm, if this member ran it and the run isn't over.</summary>
+    /// <summary>The result of the setup for the swarm, if this member ran it and the run document doesn't have it yet.</summary>
     public SwarmSetUp? SwarmSetUp { get; init; }
 
     /// <summary>True if it came during the load and offers to replace a member, false if it no longer does, and else null.</summary>

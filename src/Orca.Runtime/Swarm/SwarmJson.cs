@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -9,6 +10,10 @@ namespace Orca.Swarm;
 internal static class SwarmJson
 {
     public const string VersionAdvice = "Run the same major version of Orca on the leader and all drones.";
+
+    // No page shows this JSON, and escapes would triple the size of users' texts.
+    private static readonly SwarmJsonContext Context =
+        new(new(SwarmJsonContext.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
     // All drones of a process read the same run document, which is large in a large swarm.
     private static volatile Tuple<ReadOnlyMemory<byte>, RunDocument>? _latest;
@@ -73,7 +78,7 @@ internal static class SwarmJson
     public static Problem OtherVersion(int protocol) =>
         new($"The run uses protocol version {protocol}, and this is Orca {OrcaVersion.Number} with protocol version {RunDocument.ProtocolVersion}.") { Advice = VersionAdvice };
 
-    private static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)SwarmJsonContext.Default.GetTypeInfo(typeof(T))!;
+    private static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)Context.GetTypeInfo(typeof(T))!;
 }
 
 /// <summary>Writes slots as text, such as <c>192:0+3*64</c>.</summary>

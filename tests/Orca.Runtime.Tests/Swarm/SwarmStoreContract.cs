@@ -49,6 +49,23 @@ public abstract class SwarmStoreContract : IAsyncLifetime
         Assert.Equal(expected, string.Concat(later.Select(one => $"{Encoding.UTF8.GetString(one.Value.Span)} ({one.Version})")));
     }
 
+    [Theory]
+    [InlineData("a", 1, "one")]
+    [InlineData("a", 2, "two")]
+    [InlineData("a", 3, "three")]
+    [InlineData("none", 2, "two")]
+    public async Task ReadAgain_WhateverTheCallerKnows_ReturnsWhatIsStored(string name, long version, string value)
+    {
+        var store = Connect();
+        await PutAsync(store, At("a", 2, "two"), At("b", 2, "other"));
+
+        var read = Workshop.Good(await store.ReadAgainAsync(Hash, At(name, version, value), Ct));
+
+        Assert.Equal(
+            ["a=two (2)", "b=other (2)"],
+            read.Values.Select(one => $"{one.Name}={Encoding.UTF8.GetString(one.Value.Span)} ({one.Version})").Order());
+    }
+
     [Fact]
     public async Task Put_LargeVersions_AreExact()
     {

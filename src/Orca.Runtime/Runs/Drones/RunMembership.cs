@@ -334,7 +334,10 @@ internal sealed class RunMembership
                 BlocksDone = blocksDone,
                 BlocksDoneAt = blocksDone is null ? null : _run.Version,
             };
-            (own, alive) = (new(Name, _version, SwarmJson.Write(_own)), _aliveAt);
+
+            // Shared values can be megabytes. The drone keeps them, in case a later leader has an earlier document.
+            var shown = Document.SwarmSetUp is null ? _own : _own with { SwarmSetUp = null };
+            (own, alive) = (new(Name, _version, SwarmJson.Write(shown)), _aliveAt);
             aliveSent = _aliveSentAt;
             move = _own.MovesTo is null ? [] : [own with { Name = MemberRecord.MovePrefix + Name }];
         }

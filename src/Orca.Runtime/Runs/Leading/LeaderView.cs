@@ -84,7 +84,11 @@ internal sealed class LeaderView(LeaderOptions options)
     /// <summary>Reads all registers. Returns for how long the store didn't answer before, or null if it doesn't answer now.</summary>
     public async Task<TimeSpan?> ReadAsync(CancellationToken ct)
     {
-        if (!(await options.Store.ReadAsync(_hash, null, ct)).TryGet(out var stored, out var problems))
+        // The document has the package's files and the shared values, which can be megabytes.
+        var read = _registers.TryGetValue("run", out var known)
+            ? await options.Store.ReadAgainAsync(_hash, known.Register, ct)
+            : await options.Store.ReadAsync(_hash, null, ct);
+        if (!read.TryGet(out var stored, out var problems))
         {
             Problem = problems[0];
             _failingSince ??= options.Clock.GetTimestamp();

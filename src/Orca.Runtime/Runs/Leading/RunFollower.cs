@@ -154,6 +154,9 @@ internal sealed class RunFollower : IAsyncDisposable
 
         public ValueTask<Outcome<Dictionary<string, Register>>> ReadAsync(string hash, string[]? names, CancellationToken ct) => store.ReadAsync(hash, names, ct);
 
+        public ValueTask<Outcome<Dictionary<string, Register>>> ReadAgainAsync(string hash, Register known, CancellationToken ct) =>
+            store.ReadAgainAsync(hash, known, ct);
+
         public ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct) =>
             store.ReadLaterAsync(hash, name, version, ct);
 

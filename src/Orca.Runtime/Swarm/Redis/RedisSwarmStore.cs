@@ -42,6 +42,16 @@ internal sealed class RedisSwarmStore(RedisConnection connection) : ISwarmStore
         return {version('run'), version('leader'), tonumber(time[1]), tonumber(time[2])}
         """;
 
+    // Arguments: the name and version of a register. It returns what HGETALL does, but without that one's value if it has that version.
+    private const string ReadAgain = """
+        -- orca: read again
+        local known, all = redis.call('HGET', KEYS[1], ARGV[1] .. '#') == ARGV[2], {}
+        for i, name in ipairs(redis.call('HKEYS', KEYS[1])) do
+          all[2 * i - 1], all[2 * i] = name, not (known and name == ARGV[1]) and redis.call('HGET', KEYS[1], name)
+        end
+        return all
+        """;
+
     public ValueTask<Outcome<StoreReply>> PutAsync(string hash, Register[] registers, (string Name, long Version)[] guards, string? channel, CancellationToken ct)
     {
         RedisValue[] arguments =
@@ -64,14 +74,26 @@ internal sealed class RedisSwarmStore(RedisConnection connection) : ISwarmStore
     public ValueTask<Outcome<Dictionary<string, Register>>> ReadAsync(string hash, string[]? names, CancellationToken ct) =>
         connection.CallAsync("return the state of the swarm", db => names is null ? ReadAllAsync(db, hash) : ReadNamedAsync(db, hash, names), ct);
 
+    public ValueTask<Outcome<Dictionary<string, Register>>> ReadAgainAsync(string hash, Register known, CancellationToken ct) =>
+        connection.CallAsync("return the state of the swarm", db => ReadAgainAsync(db, hash, known), ct);
+
     public ValueTask<Outcome<Register[]>> ReadLaterAsync(string hash, string name, long version, CancellationToken ct) =>
         connection.CallAsync("return the state of the swarm", db => ReadIfLaterAsync(db, hash, name, version), ct);
 
     public ValueTask<IAsyncDisposable> ListenAsync(string channel, AsyncSignal signal, CancellationToken ct) => connection.ListenAsync(channel, signal, ct);
 
-    private static async Task<Dictionary<string, Register>> ReadAllAsync(IDatabase db, string hash)
+    private static async Task<Dictionary<string, Register>> ReadAllAsync(IDatabase db, string hash) =>
+        ToRegisters(await db.HashGetAllAsync(hash, CommandFlags.DemandMaster));
+
+    private static async Task<Dictionary<string, Register>> ReadAgainAsync(IDatabase db, string hash, Register known)
     {
-        var fields = await db.HashGetAllAsync(hash, CommandFlags.DemandMaster);
+        const CommandFlags Flags = CommandFlags.NoScriptCache | CommandFlags.DemandMaster;
+        var answer = (RedisValue[])(await db.ScriptEvaluateAsync(ReadAgain, [hash], [known.Name, known.Version], Flags))!;
+        return ToRegisters([.. answer.Chunk(2).Select(field => new HashEntry(field[0], field[1].IsNull ? known.Value : field[1]))]);
+    }
+
+    private static Dictionary<string, Register> ToRegisters(HashEntry[] fields)
+    {
         var versions = fields.Where(field => IsVersion(field.Name!)).ToDictionary(field => (string)field.Name!, field => ToVersion(field.Value), StringComparer.Ordinal);
         return fields.Where(field => !IsVersion(field.Name!)).Select(field => (Name: (string)field.Name!, field.Value))
             .ToDictionary(field => field.Name, field => new Register(field.Name, versions.GetValueOrDefault(field.Name + "#"), field.Value), StringComparer.Ordinal);
