@@ -48,6 +48,23 @@ public sealed class PackageResolverTests : IDisposable
     }
 
     [Fact]
+    public async Task ResolveAsync_TwelveLayersOfFour_IsRefusedWithAdviceThatWorks()
+    {
+        _shop.Add(
+        [
+            .. Enumerable.Range(0, 48).Select(i => Needing(new($"Part{i}"), (i / 4 * 4) + 4, i < 44 ? 4 : 0)),
+            Needing(new("Acme.Layered"), 0, 1),
+            Needing(new("Acme.Flat"), 0, 48),
+        ]);
+
+        Assert.Contains("along more than 500,000 paths", Workshop.OnlyProblem(await _shop.TryResolveAsync("Acme.Layered")).What);
+        Assert.Equal(49, (await _shop.ResolveAsync("Acme.Flat")).Packages.Length);
+
+        static TestPackage Needing(TestPackage package, int first, int count) =>
+            Enumerable.Range(first, count).Aggregate(package, (rest, i) => rest.Depends($"Part{i}", "1.0.0"));
+    }
+
+    [Fact]
     public async Task ResolveAsync_Closure_NearestWinsAndOrderIsFixed()
     {
         _shop.Add(
