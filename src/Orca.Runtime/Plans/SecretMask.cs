@@ -16,8 +16,11 @@ internal sealed partial class SecretMask
     // A server or a test that shortens a token may not mark the cut. Other secrets often begin with a host's name.
     private const int StartOfToken = 16;
 
+    // A secret has six forms in Base64, so a long one keeps only their starts.
+    private const int LongestInBase64 = 256;
+
     private readonly string[] _thresholds;
-    private (string Text, bool IsBase64)[] _forms;
+    private Form[] _forms;
     private SharedSecret[] _labeled = [];
 
     /// <param name="secrets">The values to hide.</param>
@@ -116,7 +119,7 @@ internal sealed partial class SecretMask
             .DistinctBy(member => member.Key)),
         JsonArray items => new JsonArray([.. items.Select(item => Hide(item, isCredential))]),
         JsonValue value when value.TryGetValue(out string? text) => isCredential ? Credentials.Hidden : Hide(text),
-        JsonValue value when _forms.Contains((value.ToJsonString(), false)) => Credentials.Hidden,
+        JsonValue value when _forms.Contains(new(value.ToJsonString(), IsBase64: false)) => Credentials.Hidden,
         _ => node?.DeepClone(),
     };
 
@@ -132,19 +135,23 @@ internal sealed partial class SecretMask
     // Hiding a password such as "admin" in every address would make the report unreadable, and give the password away.
     public static bool IsDistinctive(string value) => value.Length >= 12 || (value.Length >= 6 && !value.All(char.IsAsciiLetterLower));
 
-    private static IEnumerable<(string Text, bool IsBase64)> FormsOf(string secret)
+    private static IEnumerable<Form> FormsOf(string secret) => UnescapedText.Levels(secret)
+        .Select(level => new Form(level.Text, IsBase64: false))
+        .Concat(secret.Length <= LongestInBase64
+            ? InBase64(secret)
+            : InBase64(string.Concat(secret.EnumerateRunes().Take(LongestInBase64))).Select(start => start with { StartOf = secret }))
+        .Where(form => form.Text.Length >= MinLength);
+
+    private static IEnumerable<Form> InBase64(string secret)
     {
-        var forms = UnescapedText.Levels(secret).Select(level => (level.Text, IsBase64: false)).ToList();
         for (var before = 0; before < 3; before++)
         {
             // Only the characters that don't depend on the bytes before and after the secret.
             byte[] bytes = [.. new byte[before], .. Encoding.UTF8.GetBytes(secret)];
             var base64 = Convert.ToBase64String(bytes)[(((before * 8) + 5) / 6)..(bytes.Length * 8 / 6)];
-            forms.Add((UnescapedText.WithSpaces(base64), true));
-            forms.Add((base64.Replace('+', '-').Replace('/', '_'), true));
+            yield return new(UnescapedText.WithSpaces(base64), IsBase64: true);
+            yield return new(base64.Replace('+', '-').Replace('/', '_'), IsBase64: true);
         }
-
-        return forms.Where(form => form.Text.Length >= MinLength);
     }
 
     /// <summary>Finds the values in a text. So many characters from the start of one count as that value.</summary>
@@ -155,7 +162,9 @@ internal sealed partial class SecretMask
     {
         var text = level.Text;
         var cuts = Cut().Matches(text);
-        foreach (var (form, isBase64) in _forms)
+        var begun = _forms.Where(form => form.StartOf is not null && text.Contains(form.Text, StringComparison.Ordinal))
+            .Select(form => form.StartOf!).Distinct();
+        foreach (var (form, isBase64) in _forms.Concat(begun.SelectMany(InBase64)))
         {
             var head = form[..Math.Min(form.Length, enough)];
             for (var at = 0; (at = text.IndexOf(head, at, StringComparison.Ordinal)) >= 0; at += head.Length)
@@ -198,4 +207,10 @@ internal sealed partial class SecretMask
     // A cut can leave half of an escape or of a character.
     [GeneratedRegex(@"(?<half>[\uFFFD\uD800-\uDBFF]?((%[0-9A-Fa-f]{0,2}){1,4}|\\(u[0-9A-Fa-f]{0,3})?|&#?\w{0,6})?)((?<mark>…|\.\.\.)|\z)", RegexOptions.ExplicitCapture)]
     private static partial Regex Cut();
+
+    private readonly record struct Form(string Text, bool IsBase64)
+    {
+        /// <summary>Gets the secret whose whole form is longer than this, or null.</summary>
+        public string? StartOf { get; init; }
+    }
 }

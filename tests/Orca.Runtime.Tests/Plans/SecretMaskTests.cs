@@ -76,7 +76,7 @@ public sealed class SecretMaskTests
         var random = new Random(2);
         for (var i = 0; i < 300; i++)
         {
-            var secret = RandomSecret(random);
+            var secret = RandomSecret(random) + string.Concat(Enumerable.Repeat("😀ü", random.Next(2) * random.Next(300)));
             var bytes = Encoding.UTF8.GetBytes("me:xy"[..(3 + (i % 3))] + secret + "!!"[..random.Next(3)]);
 
             Assert.All(
