@@ -23,20 +23,10 @@ internal sealed partial class RouteTable
 
     public static bool IsTemplate(string text) => text.Length <= MostLength && Template().IsMatch(text);
 
-    /// <summary>Returns the routes of a scenario and of the plan's thresholds, or null if addresses alone name its endpoints.</summary>
-    /// <remarks>Orca's own <c>{id}</c> stands only for what looks like an ID, so that <c>/posts/new</c> keeps its row beside it.</remarks>
-    public static RouteTable? Of(RunPlan plan, Scenario scenario)
-    {
-        var named = plan.Thresholds.Where(threshold => threshold.IsAbout(scenario.Name))
-            .Select(threshold => threshold.Step?.Split(' ') is [_, var path] && IsTemplate(path) ? path : null).OfType<string>()
-            .Where(path => !path.Contains('{') || path.Replace("{id}", "").Contains('{')).ToList();
-        return scenario.Http.Routes.IsEmpty && !named.Exists(path => path.Contains('{')) ? null : new(named.Concat(scenario.Http.Routes));
-    }
-
     /// <summary>Returns the template of a path without its first slash and its query, or null.</summary>
     public string? Find(ReadOnlySpan<char> path) => _root.Find(path);
 
-    [GeneratedRegex(@"^(/([^/{}?#\s]|\{[^/{}?#*\s]+\})*)*(/\{\*{1,2}[^/{}?#*\s]+\})?(?<=.)\z")]
+    [GeneratedRegex(@"^(/([^/\\{}?#\s]|\{[^/{}?#*\s]+\})*)*(/\{\*{1,2}[^/{}?#*\s]+\})?(?<=.)\z")]
     private static partial Regex Template();
 
     [GeneratedRegex(@"\{[^}]*\}")]

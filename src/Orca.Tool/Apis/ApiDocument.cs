@@ -14,6 +14,9 @@ internal sealed class ApiDocument(OpenApiDocument document)
     public IEnumerable<OpenApiSecurityRequirement> Logins => (document.Security ?? []).Concat(
         document.Paths.Values.SelectMany(item => item.Operations?.Values.SelectMany(operation => operation.Security ?? []) ?? []));
 
+    /// <summary>Gets the names of the headers and fields that have a key.</summary>
+    public IEnumerable<string?> KeyNames => document.Components?.SecuritySchemes?.Values.Select(scheme => scheme.Name) ?? [];
+
     public static Outcome<ApiDocument> Parse(string text, string name)
     {
         var start = text.AsSpan().TrimStart();

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using Microsoft.OpenApi;
 using Orca.Hosting;
 using Orca.Hosting.Commands;
@@ -9,11 +10,13 @@ using Orca.Tool.Scripts;
 namespace Orca.Tool.Apis;
 
 /// <summary>Turns the options and a document's security schemes into a login. The test names its credentials, and contains none.</summary>
-internal sealed class ApiLogin(Dictionary<string, string> headers)
+internal sealed class ApiLogin(Dictionary<string, string> headers, ApiDocument document)
 {
     private const string Authorization = "Authorization";
 
-    private readonly Dictionary<string, string> _secretHeaders = headers.Keys.Where(IsSecret).ToDictionary(name => name, NameSecret);
+    private readonly Dictionary<string, string> _secretHeaders = headers.Keys
+        .Where(name => Credentials.IsName(name) || document.KeyNames.Contains(name, StringComparer.OrdinalIgnoreCase))
+        .ToDictionary(name => name, NameSecret);
 
     /// <summary>Gets the fields of each query that have a secret.</summary>
     public List<(string Name, Secret Secret)> InQuery { get; } = [];
@@ -49,8 +52,9 @@ internal sealed class ApiLogin(Dictionary<string, string> headers)
         var (address, scopes) = (
             from scheme in document.Logins.SelectMany(login => login)
             let flow = parsed.Has(HttpOptions.Account) ? scheme.Key.Flows?.Password : scheme.Key.Flows?.ClientCredentials
-            where flow?.TokenUrl is not null
-            select (new Uri(target, flow.TokenUrl!), scheme.Value)).FirstOrDefault();
+            let url = flow?.TokenUrl is { } own && Uri.TryCreate(target, own, out var whole) ? whole : null
+            where url is not null
+            select (url, scheme.Value)).FirstOrDefault();
         if (address is null || address.GetLeftPart(UriPartial.Authority) != target.GetLeftPart(UriPartial.Authority))
         {
             var named = address is null ? "no address" : $"{Redaction.ForDisplayOfAddress($"{address}")}, on another host,";
@@ -62,18 +66,31 @@ internal sealed class ApiLogin(Dictionary<string, string> headers)
         return null;
     }
 
-    /// <summary>Takes the first scheme whose secrets the environment has. Without a rehearsal, it needn't have them.</summary>
-    public void Choose(ApiDocument document, bool rehearses)
+    /// <summary>Returns the headers of the request for the document, which can't know the schemes yet.</summary>
+    public static Dictionary<string, string> ForDocument(ParseResult parsed, Dictionary<string, string> headers)
     {
-        var ways = document.Logins.Select(login => login.Keys.Select(PlaceOf).ToList()).Where(way => way is not [])
-            .OrderBy(way => way.Exists(place => place.IsInQuery)).ToList();
-        var chosen = ways.Append([(Name: Authorization, IsInQuery: false)])
-            .FirstOrDefault(way => way.TrueForAll(one => OneUser.HasSecret(NameSecret(one.Name))));
-        if (_secretHeaders.Count > 0 || (chosen ?? (rehearses ? null : ways.FirstOrDefault())) is not { } way)
+        var login = parsed.Get(HttpOptions.Account) is { } account && account.Contains(':') && !parsed.Has(HttpOptions.Client)
+            && parsed.Get(HttpOptions.Auth) is null or "basic"
+            ? $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(account))}"
+            : OneUser.FindSecret(NameSecret(Authorization));
+        return login is null or "" || headers.ContainsKey(Authorization) ? headers : new(headers) { [Authorization] = login };
+    }
+
+    /// <summary>Takes the first scheme whose secrets the environment has. Without a rehearsal, it needn't have them.</summary>
+    /// <param name="rehearses">Whether the reads are rehearsed.</param>
+    /// <param name="hasAuth">Whether the options give the header <c>Authorization</c>.</param>
+    public void Choose(bool rehearses, bool hasAuth)
+    {
+        var hasLogin = hasAuth || _secretHeaders.Count > 0;
+        var ways = document.Logins.Where(login => login.Count > 0).Select(login => login.Keys.Select(PlaceOf).ToList())
+            .OrderBy(way => way.Exists(place => place.IsInQuery)).Append([(Authorization, false)])
+            .Select(way => way.FindAll(place => !Sends(place.Name) && !(hasAuth && place.Name == Authorization))).ToList();
+        var chosen = ways.Find(way => way.TrueForAll(IsSet));
+        if ((chosen ?? (rehearses || hasLogin || ways is [_] ? null : ways[0])) is not { } way)
         {
-            var name = ways.FirstOrDefault()?[0].Name ?? Authorization;
+            var name = ways[0].Find(place => !IsSet(place)).Name;
             var value = name == Authorization ? "that header's whole value, such as 'Bearer TOKEN'" : "the key";
-            Advice = _secretHeaders.Count > 0 ? null : $"Set Orca__Secrets__{NameSecret(name)} to {value}, or add --account or --client";
+            Advice = $"Set Orca__Secrets__{NameSecret(name)} to {value}, or add --account or --client";
             return;
         }
 
@@ -90,7 +107,7 @@ internal sealed class ApiLogin(Dictionary<string, string> headers)
     public HttpSettings ForRehearsal(HttpSettings http) =>
         http with { Headers = headers, SecretHeaders = _secretHeaders.Where(one => !headers.ContainsKey(one.Key)).ToDictionary() };
 
-    private static bool IsSecret(string header) => Credentials.IsName(header);
+    private static bool IsSet((string Name, bool IsInQuery) place) => OneUser.HasSecret(NameSecret(place.Name));
 
     private static (string Name, bool IsInQuery) PlaceOf(IOpenApiSecurityScheme scheme) => scheme switch
     {

@@ -15,13 +15,15 @@ internal sealed partial class ApiOperation
     public ApiOperation(int number, string method, string path, IOpenApiPathItem item, OpenApiOperation own)
     {
         (Number, Method, _own) = (number, method, own);
-
-        // With one slash at its start and no backslash, no path can lead to another host.
-        var pieces = Placeholder().Split($"/{path.Split('?', '#')[0].TrimStart('/')}");
-        _pieces = [.. pieces.Select((piece, i) => i % 2 == 1 ? piece : Unsafe().Replace(piece, text => Uri.EscapeDataString(text.Value)))];
-        Route = string.Concat(_pieces.Select((piece, i) => i % 2 == 1 ? $"{{{NotInName().Replace(piece, "_")}}}" : piece));
         var parameters = (own.Parameters ?? []).Concat(item.Parameters ?? []).Where(one => one.Name is not null)
             .DistinctBy(one => (one.Name, one.In)).ToList();
+
+        // With one slash at its start and no backslash, no path can lead to another host. Some documents write {id} as :id.
+        var segments = path.Split('?', '#')[0].TrimStart('/').Split('/')
+            .Select(segment => segment is [':', .. var name] && parameters.Exists(one => one.Name == name) ? $"{{{name}}}" : segment);
+        var pieces = Placeholder().Split($"/{string.Join('/', segments)}");
+        _pieces = [.. pieces.Select((piece, i) => i % 2 == 1 ? piece : Unsafe().Replace(piece, text => Uri.EscapeDataString(text.Value)))];
+        Route = string.Concat(_pieces.Select((piece, i) => i % 2 == 1 ? $"{{{NotInName().Replace(piece, "_")}}}" : piece));
         InPath =
         [
             .. _pieces.Index().Where(piece => piece.Index % 2 == 1).Select(piece => new ApiParameter(
@@ -32,7 +34,7 @@ internal sealed partial class ApiOperation
         Required =
         [
             .. parameters.Where(one => one is { Required: true, In: ParameterLocation.Query or ParameterLocation.Header })
-                .Select(one => new ApiParameter(one.Name!, one, FormOf(_pieces))),
+                .SelectMany(one => new ApiParameter(one.Name!, one, FormOf(_pieces)).Spread()),
         ];
     }
 
@@ -100,20 +102,4 @@ internal sealed partial class ApiOperation
 
     [GeneratedRegex(@"[^\w.-]")]
     private static partial Regex NotInName();
-}
-
-/// <summary>A value that an operation needs.</summary>
-/// <param name="Name">Its name in the document.</param>
-/// <param name="Own">What the document says about it, or null.</param>
-/// <param name="Before">The form of the path before it, which is that of its list.</param>
-internal sealed record ApiParameter(string Name, IOpenApiParameter? Own, string Before)
-{
-    public IOpenApiSchema? Schema { get; init; } = Own?.Schema;
-
-    public bool IsInHeader => Own?.In == ParameterLocation.Header;
-
-    /// <summary>Gets the word for what it selects, such as <c>pets</c>.</summary>
-    public string Topic => LastWordOf(Before);
-
-    public static string LastWordOf(string form) => form.Split('/').LastOrDefault(word => !word.Contains('{')) ?? "";
 }

@@ -1,3 +1,4 @@
+using Orca.Execution.Users;
 using Orca.Plans;
 using Orca.Tool.Scripts;
 
@@ -46,7 +47,7 @@ internal sealed class ApiRehearsal(List<string> secrets)
             _silences = 0;
             if (reply.Status is < 200 or >= 300)
             {
-                return new(reply.Status, Hide(reply.Content, call));
+                return new(reply.Status, Hide(reply.Content, call, user));
             }
 
             Slowest = TimeSpan.Max(Slowest, user.Context.Clock.GetElapsedTime(began));
@@ -55,17 +56,19 @@ internal sealed class ApiRehearsal(List<string> secrets)
         catch (Exception e) when (!ct.IsCancellationRequested && e is not OutOfMemoryException)
         {
             _silences += user.Context.Clock.GetElapsedTime(began) >= 0.9 * Timeout ? 1 : 0;
-            return new(0, Hide(e.Message, call));
+            return new(0, Hide(e.Message, call, user));
         }
     }
 
-    private string Hide(string text, ApiCall call)
+    private string Hide(string text, ApiCall call, VirtualUser user)
     {
+        // Only the user knows the token or the header that its login has sent.
+        using var sent = ((UserLoop)user).HideSecrets();
         var hidden = secrets.Concat(call.Arguments.Where(one => one.Value is Secret).Select(one => one.Text))
             .SelectMany(secret => secret.Split(' ').TakeLast(1)).Where(secret => secret is not "")
             .SelectMany(secret => (string[])[secret, Uri.EscapeDataString(secret)])
             .Aggregate(text, (rest, secret) => rest.Replace(secret, "***", StringComparison.Ordinal));
-        var words = PlainText.Cut(hidden, 10_000).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        return PlainText.Cut(PlainText.OneLine(Redaction.HideNamed(string.Join(' ', words))), LongestAnswer);
+        var words = SecretMask.None.Hide(PlainText.Cut(hidden, 10_000)).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        return PlainText.Cut(PlainText.OneLine(string.Join(' ', words)), LongestAnswer);
     }
 }

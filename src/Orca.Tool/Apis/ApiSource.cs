@@ -13,7 +13,7 @@ internal static partial class ApiSource
 
     /// <summary>Returns whether a source is a document. Only its name tells, so that other URLs get no request.</summary>
     public static bool IsDocument(string source) =>
-        AddressOf(source) is { } address ? DocumentAddress().IsMatch(address.PathAndQuery) : DocumentFile().IsMatch(source);
+        AddressOf(source) is { } address ? DocumentAddress().IsMatch(address.AbsolutePath) : DocumentFile().IsMatch(source);
 
     public static Uri? AddressOf(string source) =>
         Uri.TryCreate(source, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" ? address : null;
@@ -79,7 +79,7 @@ internal static partial class ApiSource
     private static Problem TooLarge(string source) =>
         new($"{source} exceeds the limit of {MostMegabytes} MB.") { Advice = "Export only the part of the API that you want to test." };
 
-    [GeneratedRegex(@"openapi|swagger|api-?docs?\b|(\.ya?ml|/schema/?)(\?|$)", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"openapi|swagger|api-?docs?\b|(\.ya?ml|/schema/?)$", RegexOptions.IgnoreCase)]
     private static partial Regex DocumentAddress();
 
     [GeneratedRegex(@"\.(json|ya?ml)$", RegexOptions.IgnoreCase)]

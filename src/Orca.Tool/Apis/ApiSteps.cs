@@ -22,9 +22,15 @@ internal sealed class ApiSteps
         AddSection("Writes. Orca hasn't tried them.", () =>
         {
             var parts = writes.Calls.Values.ToLookup(call => call.Operation.Method == "DELETE");
-            parts[false].Concat(parts[true].OrderByDescending(call => call.Operation.Form.Count('/'))).ToList().ForEach(Add);
+            var forms = parts[false].Where(call => call.Operation.Method == "POST").Select(call => call.Operation.Form).ToList();
+
+            // A row is deleted before those that it refers to, which were created earlier.
+            var deletes = parts[true].Select(call => (Call: call, call.Operation.Form, call.Operation.InPath[^1].Before))
+                .OrderByDescending(one => (forms.IndexOf(one.Before), one.Form.Count('/')));
+            parts[false].Concat(deletes.Select(one => one.Call)).ToList().ForEach(Add);
             Steps.AddRange(taken.Where(one => writes.Failures.ContainsKey(one) && !_added.Contains(one))
-                .Select(one => Note(one, writes.Failures[one])));
+                .GroupBy(one => writes.Failures[one], one => one.Name)
+                .Select(same => Note($"{string.Join(", ", same)}: left out, because {same.Key}.")));
         });
     }
 
@@ -40,7 +46,7 @@ internal sealed class ApiSteps
             route => route.Contains('{') || EndpointTable.Name("", new(anywhere, route), anywhere, templates) != $" {route}");
     }
 
-    private static NoteStep Note(ApiOperation operation, string text) => new($"{operation.Name} {text}") { Number = -1 };
+    private static NoteStep Note(string text) => new(text) { Number = -1 };
 
     private void AddSection(string title, Action add)
     {
@@ -57,7 +63,7 @@ internal sealed class ApiSteps
         }
         else
         {
-            Steps.Add(Note(operation, _reads.Failures[operation]));
+            Steps.Add(Note($"{operation.Name} {_reads.Failures[operation]}"));
         }
     }
 

@@ -27,12 +27,13 @@ internal sealed record ApiSummary(
         (bool IsTold, string Text)[] lines =
         [
             (true, $"Created {File} with {calls.Count} of the document's {Figures.Count(All.Count, "operation")}."),
-            (Target is not null && reads > 0, $"Rehearsed on {Target}: {reads - Failed.Count} of {Figures.Count(reads, "read")} work."),
+            (Target is not null && reads > 0, $"Rehearsed on {Target}: {reads - Failed.Count} of {reads} reads work."),
             (Target is null, "Nothing was rehearsed, and the test's target is a placeholder. To change both, add --target URL."),
             (Failed is not [], "The others are comments, with the server's answer. If one needs a value, add --param name=value."),
             (Login is not null, $"Some need a login. {Login}, and create the test again."),
-            (Choice.Beyond is not [], $"A test takes {ApiChoice.MostOperations}. Choose {Choice.Beyond.Count} more with --only: {tags}."),
-            (writes > 0, $"It has {Figures.Count(writes, "write")}, which Orca hasn't tried. Check their bodies."),
+            (Choice.Beyond is not [], $"{Choice.Beyond.Count} are beyond the limit of one test. Choose them with --only: {tags}."),
+            (writes > 0, $"It has {Figures.Count(writes, "write")}, which Orca hasn't tried. Check each body."),
+            (writes == 0 && reads < Choice.Taken.Count, "All writes are left out. The test's last comments say why."),
             (reads == Choice.Taken.Count && !All.TrueForAll(one => one.IsRead), "It only reads. To also write, add --writes."),
             (secrets is not "", $"It reads private values from the environment: set {secrets}."),
             (true, $"Try it with 'orca run {File} --once'."),

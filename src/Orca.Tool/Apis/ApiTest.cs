@@ -41,7 +41,7 @@ internal sealed class ApiTest(string source, string file, ParseResult parsed)
         var target = new Uri(given.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped));
         var text = _address is null
             ? ApiSource.Read(source)
-            : await ApiSource.FetchAsync(_address, target.IsBaseOf(_address) ? headers : [], ct);
+            : await ApiSource.FetchAsync(_address, target.IsBaseOf(_address) ? ApiLogin.ForDocument(parsed, headers) : [], ct);
         if (!text.TryGet(out var content, out problems)
             || !ApiDocument.Parse(content, Redaction.ForDisplayOfAddress(source)).TryGet(out var document, out problems))
         {
@@ -53,7 +53,7 @@ internal sealed class ApiTest(string source, string file, ParseResult parsed)
             var basePath = parsed.Has(RunOptions.Target) && given.AbsolutePath != "/" ? given.AbsolutePath.TrimEnd('/') : null;
             return ApiLogin.CompleteOptions(parsed, _options, document, target) is { } incomplete
                 ? incomplete
-                : await CreateAsync(document, document.ListOperations(basePath), new(headers), target, ct);
+                : await CreateAsync(document.ListOperations(basePath), new(headers, document), target, ct);
         }
         catch (Exception e) when (e is OpenApiException or InvalidOperationException { Source: "Microsoft.OpenApi" })
         {
@@ -65,22 +65,18 @@ internal sealed class ApiTest(string source, string file, ParseResult parsed)
         }
     }
 
-    private async Task<Outcome<string>> CreateAsync(
-        ApiDocument document, List<ApiOperation> all, ApiLogin login, Uri target, CancellationToken ct)
+    private async Task<Outcome<string>> CreateAsync(List<ApiOperation> all, ApiLogin login, Uri target, CancellationToken ct)
     {
         if (!ApiChoice.Create(all, [.. parsed.GetAll(RequestOptions.Only)], parsed.Has(Writes)).TryGet(out var choice, out var problems)
-            || !BuildPlan(target, rate: 1, TimeSpan.Zero).TryGet(out var plan, out problems))
+            || !BuildPlan(target, rate: 1, TimeSpan.Zero).TryGet(out var plan, out problems)
+            || !ReadParameters(all).TryGet(out var given, out problems))
         {
             return problems;
         }
 
         var http = plan.Scenarios[0].Http;
-        if (http.Auth is null)
-        {
-            login.Choose(document, Rehearses);
-        }
-
-        var values = new ApiValues(ReadPairs(RunOptions.Param, '='), login);
+        login.Choose(Rehearses, hasAuth: http.Auth is not null);
+        var values = new ApiValues(given, login);
         var rehearsal = new ApiRehearsal([.. login.Values, http.Auth?.Password ?? "", http.Auth?.ClientSecret ?? ""]);
         var planned = Rehearses
             ? await CreateUser(login.ForRehearsal(http), target)
@@ -91,8 +87,8 @@ internal sealed class ApiTest(string source, string file, ParseResult parsed)
             return problems;
         }
 
-        var writes = new WritePlanner(all, values, reads);
-        choice.Taken.FindAll(one => !one.IsRead).ForEach(one => writes.Plan(one, choice.Named.Contains(one)));
+        var writes = new WritePlanner(all, choice, values, reads);
+        choice.Beyond.AddRange(writes.PlanAll());
         var failed = choice.Taken.FindAll(one => reads.Failures.ContainsKey(one) && !writes.TryRead(one));
         var steps = new ApiSteps(choice.Taken, reads, writes);
         var summary = new ApiSummary(file, Rehearses ? target : null, all, choice, failed, reads.Refusals > 0 ? login.Advice : null);
@@ -139,6 +135,31 @@ internal sealed class ApiTest(string source, string file, ParseResult parsed)
         parsed.GetAll(RequestOptions.Header).All(line => line.Split(':', 2) is [var name, _] && HttpReader.IsToken(name))
             ? new Dictionary<string, string>(ReadPairs(RequestOptions.Header, ':'), StringComparer.OrdinalIgnoreCase)
             : new Problem("A '--header' has no name.") { Advice = "Write it as \"X-Api-Key: value\"." };
+
+    private Outcome<Dictionary<string, string>> ReadParameters(List<ApiOperation> all)
+    {
+        var given = ReadPairs(RunOptions.Param, '=');
+        foreach (var (name, value) in given)
+        {
+            if (!all.Exists(operation => operation.InPath.Concat(operation.Required).Any(one => one.Name == name || one.Option == name)))
+            {
+                return new Problem($"No operation needs a parameter '{Redaction.ForDisplay(name)}'.")
+                {
+                    Advice = "Spell it as the document does. Add an optional one to the test itself.",
+                };
+            }
+
+            if (!ApiValues.IsUsable(value) || Credentials.IsName(name))
+            {
+                return new Problem($"'--param {Redaction.ForDisplay(name)}' is empty, or is a credential.")
+                {
+                    Advice = $"Give it a value, or put a credential into Orca__Secrets__{ApiLogin.NameSecret(name)}.",
+                };
+            }
+        }
+
+        return given;
+    }
 
     private Dictionary<string, string> ReadPairs(CommandOption option, char separator) => parsed.GetAll(option).Reverse()
         .Select(pair => pair.Split(separator, 2)).DistinctBy(pair => pair[0], StringComparer.OrdinalIgnoreCase)

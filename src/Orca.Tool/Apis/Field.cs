@@ -33,7 +33,8 @@ internal sealed record Field(ApiOperation Source, object[] Keys, string Text, bo
             JsonValueKind.Object => node.EnumerateObject().Where(member => !member.Name.Contains('\'', StringComparison.Ordinal))
                 .SelectMany(member => List(member.Value, [.. keys, member.Name])),
             JsonValueKind.String or JsonValueKind.Number when JsonPath.TextOf(node) is { Length: > 0 and <= LongestText } text
-                && keys is not [] && text.Trim('.') is not "" => [new(source, keys, text, node.ValueKind == JsonValueKind.Number)],
+                && keys is [.., var last] && !Credentials.IsName($"{last}") && ApiValues.IsUsable(text) =>
+                [new(source, keys, text, node.ValueKind == JsonValueKind.Number)],
             _ => [],
         };
     }
@@ -45,6 +46,13 @@ internal sealed record Field(ApiOperation Source, object[] Keys, string Text, bo
         return plain is [_, _, .., 's'] ? plain[..^1] : plain;
     }
 
+    /// <summary>Returns whether a name is <c>id</c> or, among <c>pets</c>, <c>petId</c>.</summary>
+    public static bool IsIdOf(string topic, string name) => Stem(name) == "id" || RefersTo(topic, name);
+
+    /// <summary>Returns whether a name is such as <c>petId</c> for <c>pets</c>, or <c>city_id</c> for <c>cities</c>.</summary>
+    public static bool RefersTo(string topic, string name) =>
+        Stem(name) is [_, .., 'i', 'd'] stem && $"{Stem(topic)}id" is var id && (stem == id || stem.Replace("yid", "ieid") == id);
+
     /// <summary>Returns the variable that a test reads it into for a parameter. A short name also gets the word before it.</summary>
     public Variable ReadFor(ApiParameter wanted)
     {
@@ -53,19 +61,29 @@ internal sealed record Field(ApiOperation Source, object[] Keys, string Text, bo
         return _variables[hint];
     }
 
+    /// <summary>Returns whether it is the ID that a name such as <c>ownerId</c> refers to.</summary>
+    public bool IsReferredBy(string name) => Names switch
+    {
+        [var own] => IsIdOf(Source.Topic, own) && RefersTo(Source.Topic, name),
+        [var parent, var own] => Stem(own) == "id" && RefersTo(parent, name),
+        _ => false,
+    };
+
     /// <summary>Rates how likely it is the value of a parameter, by paths, names, and types. Null if it can't be.</summary>
     public int? Rate(ApiParameter wanted)
     {
         var (name, topic, type) = (Stem(wanted.Name), Stem(wanted.Topic), Samples.TypeOf(wanted.Schema));
-        var relation = Source.Form == wanted.Before ? 100 : IsAbout(topic) || IsAbout(name) || name == $"{Stem(Source.Topic)}id" ? 40 : 0;
+        var relation = Source.Form == wanted.Before ? 100 : IsAbout(topic) || IsAbout(name) || RefersTo(Source.Topic, name) ? 40 : 0;
         if (!Fits(type, Samples.FormatOf(wanted.Schema)) || RateName(name, isRelated: relation > 0) is not { } likeness)
         {
             return null;
         }
 
+        var isOwnId = Names is [var own] && IsIdOf(wanted.Topic, own) && name.EndsWith("id", StringComparison.Ordinal);
         var isOtherType = IsNumber && type == JsonSchemaType.String && likeness < 40;
         var isLoose = Text.AsSpan().ContainsAny(' ', '/', ':');
-        return relation + likeness + (Keys.OfType<int>().Count() == 1 ? 10 : 0) - (isOtherType ? 25 : 0) - (isLoose ? 30 : 0);
+        return relation + (isOwnId && relation > 0 ? Math.Max(likeness, 40) : likeness)
+            + (Keys.OfType<int>().Count() == 1 ? 10 : 0) - (isOtherType ? 25 : 0) - (isLoose ? 30 : 0);
     }
 
     private bool IsAbout(string word) =>
@@ -86,6 +104,7 @@ internal sealed record Field(ApiOperation Source, object[] Keys, string Text, bo
         [_, var own] when own == name && name != "id" => 35,
         [var parent, _] when parent == name => 35,
         _ when !isRelated => null,
+        [[.., 'i', 'd'] own] when name.StartsWith(own, StringComparison.Ordinal) => 42,
         [{ Length: > 1 } own] when name.EndsWith(own, StringComparison.Ordinal) => 40,
         [var own] when own.EndsWith(name, StringComparison.Ordinal) => 25,
         ["id"] => 20,

@@ -8,7 +8,9 @@ using Orca.Tool.Scripts;
 namespace Orca.Tool.Apis;
 
 /// <summary>Makes the body of a write. Its free texts and its ID are unique, so that it neither meets nor replaces another row.</summary>
-internal sealed class RequestBodies(ApiOperation operation, ApiValues values)
+/// <param name="operation">The write.</param>
+/// <param name="findId">Returns the value of a field that names a row, or null.</param>
+internal sealed class RequestBodies(ApiOperation operation, Func<string, Value?> findId)
 {
     private const int UniqueLength = 20;
 
@@ -31,7 +33,11 @@ internal sealed class RequestBodies(ApiOperation operation, ApiValues values)
     {
         var example = media.Example ?? media.Examples?.Values.FirstOrDefault()?.Value ?? Samples.FindExample(media.Schema);
         var isObject = Samples.TypeOf(media.Schema) == JsonSchemaType.Object;
-        NamedValue[] fields = [.. Samples.ListSent(media.Schema).Select(one => Choose(one.Key, one.Value, example as JsonObject))];
+        NamedValue[] fields =
+        [
+            .. Samples.ListSent(media.Schema).Where(one => !IsDispensable(one.Key, one.Value, media.Schema))
+                .Select(one => Choose(one.Key, one.Value, example as JsonObject)),
+        ];
         if (ApiOperation.IsJson(type))
         {
             var json = isObject
@@ -81,28 +87,27 @@ internal sealed class RequestBodies(ApiOperation operation, ApiValues values)
         _ => new Constant(node.ToJsonString()),
     };
 
+    private static Value? Convert(Value? text, IOpenApiSchema schema) =>
+        text is not null && Samples.TypeOf(schema) == JsonSchemaType.Integer ? new Computed(Function.ToInteger, text) : text;
+
+    // A made-up GUID refers to no row.
+    private bool IsDispensable(string name, IOpenApiSchema schema, IOpenApiSchema? body) =>
+        Samples.FormatOf(schema) == "uuid" && !Samples.IsRequired(body, name) && findId(name) is null;
+
     private NamedValue Choose(string name, IOpenApiSchema schema, JsonObject? example) => new(
         name,
-        FindReference(name, schema) ?? MakeUnique(name, schema) ?? ToValue(example?[name] ?? new Samples(isAnswer: false).Of(schema)));
-
-    // A field such as categoryId needs a row that exists.
-    private Value? FindReference(string name, IOpenApiSchema schema)
-    {
-        var isOwnId = Field.Stem(name) is var stem && (stem == "id" || stem == $"{Field.Stem(operation.Topic)}id");
-        var wanted = new ApiParameter(name, Own: null, Before: "?") { Schema = schema };
-        var found = isOwnId || !stem.EndsWith("id", StringComparison.Ordinal) ? null
-            : values.Fields.Where(field => field.Rate(wanted) >= 45).MaxBy(field => field.Rate(wanted))?.ReadFor(wanted);
-        return found is not null && Samples.TypeOf(schema) == JsonSchemaType.Integer ? new Computed(Function.ToInteger, found) : found;
-    }
+        Convert(findId(name), schema)
+            ?? MakeUnique(name, schema)
+            ?? ToValue(example?[name] ?? new Samples(isAnswer: false).Of(schema)));
 
     private Value? MakeUnique(string name, IOpenApiSchema schema)
     {
-        var (parts, stem) = (Samples.Flatten(schema), Field.Stem(name));
+        var parts = Samples.Flatten(schema);
         var longest = parts.Min(part => part.MaxLength) ?? int.MaxValue;
         var start = "load".PadRight(Math.Clamp(parts.Max(part => part.MinLength) ?? 0, UniqueLength, 1_000) - 16, 'x');
         var made = (Samples.TypeOf(schema), Samples.FormatOf(schema)) switch
         {
-            (JsonSchemaType.Integer, _) when stem == "id" || stem == $"{Field.Stem(operation.Topic)}id" =>
+            (JsonSchemaType.Integer, _) when Field.IsIdOf(operation.Topic, name) =>
                 new Computed(Function.ToInteger, new Variable(name, new Computed(Function.UniqueLike, "1", "000000000"))),
             (not JsonSchemaType.String, _) => null,
             _ when Samples.IsEnum(schema) || !parts.TrueForAll(part => Accepts(part.Pattern, $"{start}12abcdefghijklmn")) => null,

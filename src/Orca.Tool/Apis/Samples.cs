@@ -28,8 +28,7 @@ internal sealed class Samples(bool isAnswer)
     private int _left = 500;
 
     /// <summary>Returns the value that the document names for a parameter, as text, or null.</summary>
-    public static string? FindGiven(ApiParameter parameter) =>
-        TextOf(parameter.Own?.Example ?? parameter.Own?.Examples?.Values.FirstOrDefault()?.Value ?? FindGiven(Flatten(parameter.Schema)));
+    public static string? FindGiven(ApiParameter parameter) => TextOf(parameter.Example ?? FindGiven(Flatten(parameter.Schema)));
 
 #pragma warning disable CS0618 // Documents before 3.1 have no other example.
     public static JsonNode? FindExample(IOpenApiSchema? schema) => schema?.Example ?? schema?.Examples?.FirstOrDefault();
@@ -64,12 +63,14 @@ internal sealed class Samples(bool isAnswer)
 
     public static bool IsEnum(IOpenApiSchema? schema) => Flatten(schema).Exists(part => part.Enum?.Count > 0 || part.Const is not null);
 
+    public static bool IsRequired(IOpenApiSchema? schema, string name) =>
+        Flatten(schema).Exists(part => part.Required?.Contains(name) == true);
+
     /// <summary>Lists the properties that a request sends: the required ones or, without any, those that are no object or list.</summary>
     public static List<KeyValuePair<string, IOpenApiSchema>> ListSent(IOpenApiSchema? schema)
     {
-        var parts = Flatten(schema);
-        var writable = ListProperties(parts).Where(property => !Flatten(property.Value).Exists(part => part.ReadOnly)).ToList();
-        return writable.FindAll(property => parts.Exists(part => part.Required?.Contains(property.Key) == true)) is [_, ..] required
+        var writable = ListProperties(Flatten(schema)).Where(property => !Flatten(property.Value).Exists(part => part.ReadOnly)).ToList();
+        return writable.FindAll(property => IsRequired(schema, property.Key)) is [_, ..] required
             ? required
             : writable.FindAll(property => TypeOf(property.Value) is not (JsonSchemaType.Object or JsonSchemaType.Array)
                 && !property.Key.Equals("id", StringComparison.OrdinalIgnoreCase));

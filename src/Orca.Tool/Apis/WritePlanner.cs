@@ -4,12 +4,14 @@ namespace Orca.Tool.Apis;
 
 /// <summary>Plans the writes, which no rehearsal tries. Their paths lead only to what the same iteration has created.</summary>
 /// <remarks>A write that the user has named can also go elsewhere, unless it deletes. Its IDs then become parameters.</remarks>
-internal sealed class WritePlanner(List<ApiOperation> all, ApiValues values, ReadPlanner reads)
+internal sealed class WritePlanner(List<ApiOperation> all, ApiChoice choice, ApiValues values, ReadPlanner reads)
 {
+    private const string NameIt = "To send one, name it with --only";
+
     private readonly ILookup<string, ApiOperation> _posts = all.Where(one => one.Method == "POST").ToLookup(one => one.Form);
-    private readonly ILookup<string, string> _keys =
-        all.SelectMany(one => one.InPath).ToLookup(one => one.Before, one => Field.Stem(one.Name));
-    private readonly Dictionary<string, Argument?> _created = [];
+    private readonly ILookup<string, ApiParameter> _keys = all.SelectMany(one => one.InPath).ToLookup(one => one.Before);
+    private readonly Dictionary<string, NewRow?> _created = [];
+    private readonly HashSet<ApiOperation> _underWay = [];
 
     /// <summary>Gets the calls in an order in which each follows the creates that it needs.</summary>
     public OrderedDictionary<ApiOperation, ApiCall> Calls { get; } = [];
@@ -17,41 +19,17 @@ internal sealed class WritePlanner(List<ApiOperation> all, ApiValues values, Rea
     /// <summary>Gets why each other write is left out.</summary>
     public Dictionary<ApiOperation, string> Failures { get; } = [];
 
-    public void Plan(ApiOperation operation, bool isNamed)
+    /// <summary>Plans whole collections, so that a create keeps its delete. Returns the writes beyond the limit.</summary>
+    public List<ApiOperation> PlanAll()
     {
-        if (Calls.ContainsKey(operation))
+        var writes = choice.Taken.Where(one => !one.IsRead).OrderByDescending(choice.Named.Contains);
+        List<ApiOperation> beyond = [];
+        foreach (var collection in writes.GroupBy(one => one.InPath.FirstOrDefault()?.Before ?? one.Form))
         {
-            return;
+            collection.ToList().ForEach(Calls.Count < ApiChoice.MostOperations ? Plan : beyond.Add);
         }
 
-        var ids = operation.InPath.ConvertAll(FindCreated);
-        var isOwn = ids is [] ? IsCreate(operation) : !ids.Contains(null);
-        if (!isOwn && (!isNamed || operation.Method == "DELETE"))
-        {
-            Failures[operation] = operation.Method == "DELETE"
-                ? "is left out, because it would delete what this test hasn't created."
-                : "is left out, because it could change what this test hasn't created. To send it, name it with --only.";
-            return;
-        }
-
-        var type = operation.Body?.Content?.OrderByDescending(one => ApiOperation.IsJson(one.Key)).FirstOrDefault();
-        var body = type?.Value is { } media ? new RequestBodies(operation, values).Create(type.Value.Key, media) : null;
-        if (body is null && operation.Body?.Required == true)
-        {
-            Failures[operation] = "is left out, because Orca can't make up its body.";
-            return;
-        }
-
-        var key = RequestBodies.ListFields(body).FirstOrDefault(one => _keys[operation.Form].Contains(Field.Stem(one.Name)));
-        if (!isNamed && key is not null && RequestBodies.FindUnique(key.Value) is null)
-        {
-            Failures[operation] = $"is left out, because Orca can't make up a new '{key.Name}'. To send it, name it with --only.";
-            return;
-        }
-
-        var path = operation.InPath.Zip(ids, (wanted, id) => id ?? values.List(operation, wanted)[^1]);
-        var others = values.ListRequired(operation).Select(wanted => values.List(operation, wanted)[0]);
-        Calls[operation] = new(operation, [.. path, .. others, .. values.OfLogin]) { Body = body };
+        return beyond.FindAll(one => !Calls.ContainsKey(one));
     }
 
     /// <summary>Lets a read that found no row ask for one that the test creates, if it creates any.</summary>
@@ -62,44 +40,94 @@ internal sealed class WritePlanner(List<ApiOperation> all, ApiValues values, Rea
             return false;
         }
 
-        Plan(read, isNamed: false);
+        Plan(read);
         return true;
     }
 
-    private bool IsCreate(ApiOperation operation) =>
-        operation.Method == "POST" && (operation.AnswersCreated || _keys.Contains(operation.Form));
+    private void Plan(ApiOperation operation)
+    {
+        if (!Calls.ContainsKey(operation) && _underWay.Add(operation))
+        {
+            if (AddCall(operation) is { } failure)
+            {
+                Failures[operation] = failure;
+            }
+
+            _underWay.Remove(operation);
+        }
+    }
+
+    // Returns why it can't.
+    private string? AddCall(ApiOperation operation)
+    {
+        var (ids, isNamed) = (operation.InPath.ConvertAll(FindCreated), choice.Named.Contains(operation));
+        var isOwn = ids is [] ? IsCreate(operation) : !ids.Contains(null);
+        if (!isOwn && operation.Method == "DELETE")
+        {
+            return "it would delete what this test hasn't created";
+        }
+
+        if (!isOwn && !isNamed)
+        {
+            return $"it could change what this test hasn't created. {NameIt}";
+        }
+
+        List<Argument> path = [.. operation.InPath.Zip(ids, (wanted, id) => id ?? values.List(operation, wanted)[^1])];
+        var bodies = new RequestBodies(operation, field => FindInPath(operation, path, field) ?? FindReference(operation, field));
+        var type = operation.Body?.Content?.OrderByDescending(one => ApiOperation.IsJson(one.Key)).FirstOrDefault();
+        var body = type?.Value is { } media ? bodies.Create(type.Value.Key, media) : null;
+        if (body is null && operation.Body?.Required == true)
+        {
+            return "Orca can't make up its body";
+        }
+
+        if (!isNamed && RequestBodies.ListFields(body).FirstOrDefault(field => IsOldKey(operation, field)) is { } key)
+        {
+            return $"Orca can't make up a new '{key.Name}'. {NameIt}";
+        }
+
+        var others = values.ListRequired(operation).Select(wanted => values.List(operation, wanted)[0]);
+        Calls[operation] = new(operation, [.. path, .. others, .. values.OfLogin]) { Body = body };
+        return null;
+    }
+
+    // Some frameworks answer each POST with 201, also one that cancels an invoice.
+    private bool IsCreate(ApiOperation operation) => operation.Method == "POST" && (_keys.Contains(operation.Form)
+        || (operation.AnswersCreated && all.Exists(list => list.Method == "GET" && list.Form == operation.Form)));
+
+    // A create with such a key can replace a row.
+    private bool IsOldKey(ApiOperation create, NamedValue field) => RequestBodies.FindUnique(field.Value) is null
+        && _keys[create.Form].Any(key => Field.Stem(key.Name).EndsWith(Field.Stem(field.Name), StringComparison.Ordinal));
 
     private Argument? FindCreated(ApiParameter wanted)
     {
-        if (_created.TryAdd(wanted.Before, null) && _posts[wanted.Before].FirstOrDefault() is { } create)
+        if (_posts[wanted.Before].FirstOrDefault() is { } create && !_underWay.Contains(create) && _created.TryAdd(wanted.Before, null))
         {
-            Plan(create, isNamed: false);
-            _created[wanted.Before] = Calls.TryGetValue(create, out var call) ? FindId(call, wanted) : null;
+            Plan(create);
+            var listed = reads.Known.GetValueOrDefault(wanted.Before)?.Field is { Names: [var name] } ? name : null;
+            _created[wanted.Before] = Calls.TryGetValue(create, out var call) ? NewRow.Find(call, wanted, listed) : null;
         }
 
-        return _created[wanted.Before] is { } id ? id with { Parameter = wanted } : null;
+        return _created.GetValueOrDefault(wanted.Before) is { } row ? row.Id with { Parameter = wanted } : null;
     }
 
-    // A value that the test has sent names the new row only if it is unique.
-    private Argument? FindId(ApiCall create, ApiParameter wanted)
+    // A change keeps the row's key, or the later steps wouldn't find the row.
+    private Value? FindInPath(ApiOperation change, List<Argument> path, string field) =>
+        path is [.., { Parameter: var key } last] && change.Form == $"{key.Before}/{{}}"
+            && (field == _created.GetValueOrDefault(key.Before)?.KeyField || Field.Stem(field) == Field.Stem(key.Name))
+            ? last.Value
+            : null;
+
+    // A field such as categoryId needs a row of another collection: a new one, or else one that a read has found.
+    private Value? FindReference(ApiOperation operation, string field)
     {
-        var sent = RequestBodies.ListFields(create.Body).ToDictionary(one => one.Name, one => one.Value);
-        var sample = new Samples(isAnswer: true).Of(create.Operation.Answer)?.ToJsonString() ?? "";
-        var own = Field.ListAll(create.Operation, sample).FindAll(field => field.Keys is [string]);
-        var name = reads.Known.GetValueOrDefault(wanted.Before)?.Field is { Names: [var listed] } ? listed
-            : own.Where(field => field.Rate(wanted) >= 120).MaxBy(field => field.Rate(wanted))?.Names[0]
-            ?? sent.Keys.FirstOrDefault(key => Field.Stem(key) == Field.Stem(wanted.Name));
-        if (name is not null && sent.TryGetValue(name, out var value))
+        if (Field.IsIdOf(operation.Topic, field))
         {
-            return RequestBodies.FindUnique(value) is { } unique ? new(wanted, unique, "") : null;
+            return null;
         }
 
-        if (name is not null && (own is [] || own.Exists(field => field.Names[0] == name)))
-        {
-            return Argument.Of(wanted, new(create.Operation, [name], "", IsNumber: false));
-        }
-
-        var location = new Extraction(create.Operation.Number, ExtractionKind.MatchInHeader, "([^/?]+)/?(?:[?].*)?$", "Location");
-        return create.Operation.AnswersCreated ? new(wanted, new Variable($"{Field.Stem(wanted.Topic)} id", location), "") : null;
+        var created = choice.Taken.Where(one => one is { Method: "POST", InPath: [] } && Field.RefersTo(one.Topic, field))
+            .SelectMany(create => _keys[create.Form].Take(1)).Select(FindCreated).FirstOrDefault(id => id is not null);
+        return created?.Value ?? values.Fields.Find(one => one.IsReferredBy(field))?.ReadFor(new(field, Own: null, Before: ""));
     }
 }

@@ -45,7 +45,7 @@ internal sealed class NewCommand : ToolCommand
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct)
     {
         var (file, from) = (parsed.GetValue(_file)!, parsed.Get(From) ?? DefaultUrl);
-        var isDocument = ApiSource.IsDocument(from) && !RecordedTest.IsRecording(from);
+        var isDocument = ApiSource.IsDocument(from) && !RecordedTest.IsRecording(from) && !parsed.Has(RequestOptions.Method);
         if ((NewFile.CheckProgram(file) ?? (isDocument ? RefuseForDocument(from, parsed) : RefuseWrites(parsed))) is { } unfit)
         {
             return new CommandOutput(json: false).Problem(unfit);

@@ -14,7 +14,8 @@ namespace Orca.Tool.Scripts;
 /// <param name="DataFolder">The test's folder <c>data</c>.</param>
 internal sealed record OneUser(Uri? Target, HttpSettings Http, List<Uri> Hosts, string DataFolder)
 {
-    public static string? FindSecret(string name) => Environment.GetEnvironmentVariable($"Orca__Secrets__{name}");
+    public static string? FindSecret(string name) =>
+        new ConfigurationBuilder().AddEnvironmentVariables("Orca__Secrets__").Build()[name];
 
     public static bool HasSecret(string name) => !string.IsNullOrEmpty(FindSecret(name));
 

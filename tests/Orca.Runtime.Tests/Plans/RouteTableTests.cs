@@ -52,17 +52,18 @@ public sealed class RouteTableTests
     [InlineData("/repos/{owner")]
     [InlineData("/{*rest}/a")]
     [InlineData("/a?b={c}")]
+    [InlineData(@"/a\\..\\{x}")]
     public void Read_InvalidRoute_IsOneProblem(string route) =>
         Assert.Equal(RouteTable.Advice, PlanTexts.Problem(PlanTexts.With($$""" "http": { "routes": [ "{{route}}" ] } """)).Advice);
 
     [Theory]
-    [InlineData("/users/{name}", "http.count > 0", "GET /users/{name}")]
-    [InlineData("", "shop/'GET /users/{name}' count > 0", "GET /users/{name}")]
-    [InlineData("", "shop/'GET /users/{id}' count > 0", "GET /users/ada, GET /users/bob, GET /users/{id}")]
-    public void Run_RoutesOrATemplateInAThreshold_NameTheRequestsOfEachClientOnEachDrone(string routes, string threshold, string expected)
+    [InlineData("/users/{name}", Verdict.Passed, "GET /users/{name}")]
+    [InlineData("", Verdict.Failed, "GET /users/ada, GET /users/bob, GET /users/{id}")]
+    public void Run_Routes_NameTheRequestsOfEachClientOnEachDrone(string routes, Verdict verdict, string expected)
     {
         var plan = PlanTexts.Plan($$"""
-            { "target": "http://shop.test/", "seed": 1, "http": { "routes": "{{routes}}" }, "thresholds": [ "{{threshold}}" ],
+            { "target": "http://shop.test/", "seed": 1, "http": { "routes": "{{routes}}" },
+              "thresholds": [ "shop/'GET /users/{name}' count > 0" ],
               "scenarios": { "shop": { "load": [ { "rate": 5, "for": "2s" } ] } } }
             """.Replace("\"routes\": \"\"", ""));
         Script script = new("shop", [], [.. ((string[])["ada", "bob", "7"]).Select(name => new Get($"/users/{name}", Handling.Ignore))]);
@@ -72,7 +73,8 @@ public sealed class RouteTableTests
             var report = new OracleRun(new([script], new()) { Drones = 2, Client = client }).Run(plan);
 
             var names = report.Scenarios[0].Measured.Endpoints.Select(endpoint => endpoint.Name).Order(StringComparer.Ordinal);
-            Assert.Equal((Verdict.Passed, expected), (report.Verdict, string.Join(", ", names)));
+            Assert.Equal((verdict, expected), (report.Verdict, string.Join(", ", names)));
+            Assert.Equal(routes is "", report.Thresholds.Any(one => $"{one.Reason}".EndsWith("list /users/{name} in http.routes.")));
         });
     }
 }

@@ -66,6 +66,132 @@ public sealed class ApiTestTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("id", "userId: {}, orderId: {}", "POST /orders, DELETE /orders/101")]
+    [InlineData("orderId", "userId: {}, id: {}", "POST /orders, DELETE /orders/102")]
+    [InlineData("id", "userId: {}", "POST /orders")]
+    [InlineData("userId", "userId: {}, id: {}", "POST /orders")]
+    [InlineData("number", "id: {}", "POST /orders")]
+    public async Task New_WritesBesideOthersIdsAndActions_TouchOnlyTheNewRow(string key, string fields, string expected)
+    {
+        _folder.Write("a.yaml", $$"""
+            openapi: 3.0.3
+            paths:
+              /orders:
+                get: {}
+                post: { responses: { '200': { content: { application/json: { schema: { properties: { {{fields}} } } } } } } }
+              /orders/{{{key}}}: { get: {}, delete: {} }
+              /orders/cancel: { post: { responses: { '201': {} } } }
+            """);
+        _app.Answer = request => request == "GET /orders" ? """[ { "userId": 1 } ]""" : """{ "userId": 1, "orderId": 101, "id": 102 }""";
+        await NewAsync("a.yaml", "--writes", "--target", _app.Url);
+
+        await RunAsync();
+
+        Assert.Equal(expected, string.Join(", ", _app.Log.Where(line => !line.StartsWith("GET ", StringComparison.Ordinal))));
+    }
+
+    [Theory]
+    [InlineData("--header", "X-Shop-Access: open-sesame")]
+    [InlineData("--account", "ada:open-sesame")]
+    public async Task New_CredentialThatTheServerRepeats_StaysOutOfTheTest(string option, string login)
+    {
+        _folder.Write("a.yaml", """
+            openapi: 3.0.3
+            paths: { /a: { get: {} }, '/{b}/c': { get: { parameters: [ { name: b, in: path, schema: { default: '' } } ] } } }
+            components: { securitySchemes: { key: { type: apiKey, in: header, name: X-Shop-Access } } }
+            """);
+        _app.Answer = request => request == "GET /a" ? "{}" : new SmallApp.Reply("No YWRhOm9wZW4tc2VzYW1l for open-sesame", 403);
+
+        await NewAsync("a.yaml", "--target", _app.Url, option, login);
+
+        Assert.Equal(["GET /a", "GET /1/c"], _app.Log);
+        Assert.Contains(option is "--account" ? "answered 403: No YWRhO*** for ***" : "for ***", Written);
+        Assert.DoesNotContain("open-sesame", Written);
+    }
+
+    [Fact]
+    public async Task New_CreatesThatReferToEachOther_UseNewKeysAndDeleteInReverse()
+    {
+        _folder.Write("a.yaml", """
+            openapi: 3.0.3
+            paths:
+              /shops:
+                get: {}
+                post: { requestBody: { content: { application/json: { schema: { properties: { uid: {}, cityId: {} } } } } } }
+              /cities:
+                post:
+                  requestBody: { content: { application/json: { schema: { properties: { name: {}, shopId: { format: uuid } } } } } }
+                  responses: { '200': { content: { application/json: { schema: { properties: { id: {} } } } } } }
+              /cities/{id}: { delete: {} }
+              /shops/:shopUid: { parameters: [ { name: shopUid, in: path } ], get: {}, delete: {} }
+            """);
+        _app.Answer = request => request.StartsWith('G') ? """[ { "uid": "old" } ]""" : """{ "id": "new" }""";
+        await NewAsync("a.yaml", "--writes", "--target", _app.Url);
+
+        await RunAsync();
+
+        Assert.Matches(
+            """^GET /shops GET /shops/old POST /cities {"name":"\w+"} POST /shops {"uid":"(load\w+)","cityId":"new"} """
+                + @"DELETE /shops/\1 DELETE /cities/new$",
+            string.Join(' ', _app.Log));
+    }
+
+    [Theory]
+    [InlineData("style: deepObject, schema: *size", "", "?f%5Bmin%5D=2&f%5Bmax%5D=1")]
+    [InlineData("schema: *size", "", "?min=2&max=1")]
+    [InlineData("schema: *size", "--param max-of-a=9", "?min=2&max=9")]
+    [InlineData("explode: false, schema: *size", "", "?f=min%2C2%2Cmax%2C1")]
+    [InlineData("content: { application/json: { schema: *size } }", "", "?f=%7B%22min%22%3A2%2C%22max%22%3A1%7D")]
+    public async Task New_ObjectInTheQuery_IsSentInItsStyle(string parameter, string options, string expected)
+    {
+        _folder.Write("a.yaml", $$"""
+            openapi: 3.0.3
+            x-size: &size { properties: { min: { type: integer, example: 2 }, max: { type: integer } } }
+            paths: { /a: { get: { parameters: [ { name: f, in: query, required: true, {{parameter}} } ] } } }
+            """);
+        _app.Answer = _ => "{}";
+
+        await NewAsync("a.yaml", $"--target {_app.Url} {options}".Trim().Split(' '));
+
+        Assert.Equal([$"GET /a{expected}"], _app.Log);
+    }
+
+    [Fact]
+    public async Task New_BasicLoginAndAKey_SendsBothAndLogsInForTheDocument()
+    {
+        _app.Answer = _ => """
+            { "openapi": "3.0.3", "paths": { "/a": { "get": {} } }, "security": [ { "key": [], "basic": [] } ], "components": {
+              "securitySchemes": { "key": { "type": "apiKey", "in": "header", "name": "restKey" }, "basic": { "type": "http" } } } }
+            """;
+
+        await OrcaProcess.RunAsync(
+            _folder.Path, ("Orca__Secrets__restKey", "k3y"), "new", "--from", $"{_app.Url}/openapi.json", "--account", "ada:pw");
+
+        Assert.Equal(["Basic YWRhOnB3", "Basic YWRhOnB3"], _app.Headers.Select(headers => headers["Authorization"]));
+        Assert.Equal("k3y", _app.Headers[1]["restKey"]);
+    }
+
+    [Fact]
+    public async Task New_ChangeWhoseBodyHasTheKey_KeepsTheKey()
+    {
+        _folder.Write("a.yaml", """
+            openapi: 3.0.3
+            paths:
+              /users:
+                post: &write
+                  requestBody: { content: { application/json: { schema: { properties: { login: { type: string } } } } } }
+              /users/{login}: { put: *write }
+            """);
+        _app.Answer = _ => "{}";
+        await NewAsync("a.yaml", "--writes");
+
+        await RunAsync("--target", _app.Url);
+
+        var login = _app.Log[0].Split('"')[3];
+        Assert.Equal([$$"""POST /users {"login":"{{login}}"}""", $$"""PUT /users/{{login}} {"login":"{{login}}"}"""], _app.Log);
+    }
+
+    [Theory]
     [InlineData("getPet", "GET /v2/pets?status=sold", "GET /v2/pets/7")]
     [InlineData("delete /pets/{petId}", "POST /v2/pets", "DELETE /v2/pets/101")]
     [InlineData("OWNERS", "GET /v2/owners", "GET /v2/owners/ada%20lovelace/pets")]
@@ -128,6 +254,8 @@ public sealed class ApiTestTests : IAsyncLifetime
     [InlineData("a.yaml", PetShop.Document, "--only clear", "would delete what this test hasn't created")]
     [InlineData("a.json", WithKeyOfAPattern, "--only flags --writes", "can't make up a new 'code'")]
     [InlineData("a.yaml", PetShop.Document, "--client load", "--token-url")]
+    [InlineData("a.yaml", PetShop.Document, "--param pet=1", "No operation needs a parameter 'pet'")]
+    [InlineData("a.yaml", PetShop.Document, "--param login=..", "is empty")]
     [InlineData("a.yaml", PetShop.Document, "--rehearse", "isn't for an OpenAPI document")]
     [InlineData("a.http", "GET http://localhost/", "--writes", "only for an OpenAPI document")]
     public async Task New_BadInput_SaysWhyAndWritesNothing(string file, string text, string options, string expected)

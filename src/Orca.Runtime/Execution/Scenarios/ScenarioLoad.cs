@@ -53,7 +53,8 @@ internal sealed class ScenarioLoad : IDisposable
         _stepsWithRequestTimes = [.. ofRequests.Select(threshold => threshold.Step).OfType<string>()];
         _timesRequestsOfEachStep = ofRequests.Exists(threshold => threshold.IsOfEachStep);
 
-        Recorder.Endpoints.Routes = Recorder.OtherClients.Endpoints.Routes = RouteTable.Of(options.Plan, Scenario);
+        Recorder.Endpoints.Routes = Recorder.OtherClients.Endpoints.Routes =
+            Scenario.Http.Routes.IsEmpty ? null : new(Scenario.Http.Routes);
 
         // Endpoints that thresholds name must not end up among those beyond the limit.
         EndpointsInThresholds =

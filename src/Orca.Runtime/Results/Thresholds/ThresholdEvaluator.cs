@@ -155,6 +155,8 @@ internal static class ThresholdEvaluator
         var step when set.Steps.GetValueOrDefault(step)?.CutPolls > 0 => "never finished: it was still polling when the run ended.",
         var path when !threshold.IsOfEndpoint && path.Split('/') is [_, .., var inner] && set.Steps.ContainsKey(inner) =>
             $"never occurred: a step has only its own name, even inside another. Write '{threshold.Scenario}/{inner}'.",
+        var name when name.Split(' ') is [_, var path] && path.Replace("{id}", "").Contains('{') && RouteTable.IsTemplate(path) =>
+            $"never occurred: no such endpoint finished in the measured time. To name requests so, list {path} in http.routes.",
         _ => "never occurred: no such step or endpoint finished in the measured time."
             + Overflow(set.Steps.ContainsKey(NameTable.OtherName)),
     };
