@@ -72,15 +72,16 @@ internal sealed record Field(ApiOperation Source, object[] Keys, string Text, bo
     /// <summary>Rates how likely it is the value of a parameter, by paths, names, and types. Null if it can't be.</summary>
     public int? Rate(ApiParameter wanted)
     {
-        var (name, topic, type) = (Stem(wanted.Name), Stem(wanted.Topic), Samples.TypeOf(wanted.Schema));
+        var (name, topic) = (Stem(wanted.Name), Stem(wanted.Topic));
         var relation = Source.Form == wanted.Before ? 100 : IsAbout(topic) || IsAbout(name) || RefersTo(Source.Topic, name) ? 40 : 0;
-        if (!Fits(type, Samples.FormatOf(wanted.Schema)) || RateName(name, isRelated: relation > 0) is not { } likeness)
+        if (RateName(name, isRelated: relation > 0) is not { } likeness
+            || !Fits(Samples.TypeOf(wanted.Schema), Samples.FormatOf(wanted.Schema)))
         {
             return null;
         }
 
         var isOwnId = Names is [var own] && IsIdOf(wanted.Topic, own) && name.EndsWith("id", StringComparison.Ordinal);
-        var isOtherType = IsNumber && type == JsonSchemaType.String && likeness < 40;
+        var isOtherType = IsNumber && likeness < 40 && Samples.TypeOf(wanted.Schema) == JsonSchemaType.String;
         var isLoose = Text.AsSpan().ContainsAny(' ', '/', ':');
         return relation + (isOwnId && relation > 0 ? Math.Max(likeness, 40) : likeness)
             + (Keys.OfType<int>().Count() == 1 ? 10 : 0) - (isOtherType ? 25 : 0) - (isLoose ? 30 : 0);

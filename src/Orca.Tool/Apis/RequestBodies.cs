@@ -92,7 +92,7 @@ internal sealed class RequestBodies(ApiOperation operation, Func<string, Value?>
 
     // A made-up GUID refers to no row.
     private bool IsDispensable(string name, IOpenApiSchema schema, IOpenApiSchema? body) =>
-        Samples.FormatOf(schema) == "uuid" && !Samples.IsRequired(body, name) && findId(name) is null;
+        Samples.FormatOf(schema) == "uuid" && !Samples.IsRequired(Samples.Flatten(body), name) && findId(name) is null;
 
     private NamedValue Choose(string name, IOpenApiSchema schema, JsonObject? example) => new(
         name,

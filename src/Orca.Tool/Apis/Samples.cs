@@ -49,6 +49,8 @@ internal sealed class Samples(bool isAnswer)
         List<IOpenApiSchema> all = schema is null ? [] : [schema];
         for (var i = 0; i < all.Count && all.Count < 20; i++)
         {
+            // A reference looks its target up again for each property.
+            all[i] = (all[i] as OpenApiSchemaReference)?.RecursiveTarget ?? all[i];
             var alternatives = (all[i].OneOf ?? []).Concat(all[i].AnyOf ?? []).Where(one => one.Type != JsonSchemaType.Null);
             all.AddRange([.. all[i].AllOf ?? [], .. alternatives.Take(1)]);
         }
@@ -63,14 +65,14 @@ internal sealed class Samples(bool isAnswer)
 
     public static bool IsEnum(IOpenApiSchema? schema) => Flatten(schema).Exists(part => part.Enum?.Count > 0 || part.Const is not null);
 
-    public static bool IsRequired(IOpenApiSchema? schema, string name) =>
-        Flatten(schema).Exists(part => part.Required?.Contains(name) == true);
+    public static bool IsRequired(List<IOpenApiSchema> parts, string name) => parts.Exists(part => part.Required?.Contains(name) == true);
 
     /// <summary>Lists the properties that a request sends: the required ones or, without any, those that are no object or list.</summary>
     public static List<KeyValuePair<string, IOpenApiSchema>> ListSent(IOpenApiSchema? schema)
     {
-        var writable = ListProperties(Flatten(schema)).Where(property => !Flatten(property.Value).Exists(part => part.ReadOnly)).ToList();
-        return writable.FindAll(property => IsRequired(schema, property.Key)) is [_, ..] required
+        var parts = Flatten(schema);
+        var writable = ListProperties(parts).Where(one => !Flatten(one.Value).Append(one.Value).Any(part => part.ReadOnly)).ToList();
+        return writable.FindAll(property => IsRequired(parts, property.Key)) is [_, ..] required
             ? required
             : writable.FindAll(property => TypeOf(property.Value) is not (JsonSchemaType.Object or JsonSchemaType.Array)
                 && !property.Key.Equals("id", StringComparison.OrdinalIgnoreCase));
