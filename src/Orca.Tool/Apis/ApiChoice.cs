@@ -8,8 +8,7 @@ namespace Orca.Tool.Apis;
 /// <param name="Beyond">Those beyond the limit.</param>
 internal sealed record ApiChoice(List<ApiOperation> Taken, HashSet<ApiOperation> Named, List<ApiOperation> Beyond)
 {
-    /// <summary>The limit of reads, and that of writes.</summary>
-    public const int MostOperations = 100;
+    private const int MostReads = 100;
 
     /// <summary>Chooses by tags, operation IDs, or names such as <c>GET /pets/{id}</c>. Simple paths come first.</summary>
     public static Outcome<ApiChoice> Create(List<ApiOperation> all, string[] only, bool writes)
@@ -27,7 +26,7 @@ internal sealed record ApiChoice(List<ApiOperation> Taken, HashSet<ApiOperation>
         var ofTags = all.Where(one => only is [] || only.Any(text => HasTag(one, text)))
             .Where(one => one.IsRead || (writes && one.Method is not ("OPTIONS" or "TRACE")));
         var wanted = named.Union(ofTags).OrderBy(one => (!named.Contains(one), one.InPath.Count, one.Form.Count('/'))).ToList();
-        var beyond = wanted.Where(one => one.IsRead).Skip(MostOperations).ToList();
+        var beyond = wanted.Where(one => one.IsRead).Skip(MostReads).ToList();
         return wanted is []
             ? new Problem("None of these operations only reads.") { Advice = "Add --writes, or name a write with --only." }
             : new ApiChoice([.. wanted.Except(beyond).OrderBy(one => one.Number)], named, beyond);

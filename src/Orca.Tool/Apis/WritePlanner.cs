@@ -6,6 +6,9 @@ namespace Orca.Tool.Apis;
 /// <remarks>A write that the user has named can also go elsewhere, unless it deletes. Its IDs then become parameters.</remarks>
 internal sealed class WritePlanner(List<ApiOperation> all, ApiChoice choice, ApiValues values, ReadPlanner reads)
 {
+    // With the reads and the rest of the last collection, each endpoint still has its row in the report.
+    private const int MostWrites = 80;
+
     private const string NameIt = "To send one, name it with --only";
 
     private readonly ILookup<string, ApiOperation> _posts = all.Where(one => one.Method == "POST").ToLookup(one => one.Form);
@@ -26,7 +29,7 @@ internal sealed class WritePlanner(List<ApiOperation> all, ApiChoice choice, Api
         List<ApiOperation> beyond = [];
         foreach (var collection in writes.GroupBy(one => one.InPath.FirstOrDefault()?.Before ?? one.Form))
         {
-            collection.ToList().ForEach(Calls.Count < ApiChoice.MostOperations ? Plan : beyond.Add);
+            collection.ToList().ForEach(Calls.Count < MostWrites ? Plan : beyond.Add);
         }
 
         return beyond.FindAll(one => !Calls.ContainsKey(one));

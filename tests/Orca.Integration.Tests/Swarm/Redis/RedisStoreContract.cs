@@ -1,4 +1,5 @@
 using Orca.Swarm;
+using Orca.TestKit;
 using Orca.TestKit.Servers;
 
 namespace Orca.Tests.Swarm.Redis;
@@ -20,6 +21,17 @@ public abstract class RedisStoreContract(RedisServerFixture fixture) : SwarmStor
         await base.DisposeAsync();
         await _members.DisposeAsync();
         GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public async Task ReadAgain_KnownVersion_DoesNotSendItsValue()
+    {
+        var (store, ct) = (Connect(), TestContext.Current.CancellationToken);
+        await store.PutAsync("orca:{again}", [new("run", 2, "stored"u8.ToArray())], [], null, ct);
+
+        var read = Workshop.Good(await store.ReadAgainAsync("orca:{again}", new("run", 2, "known"u8.ToArray()), ct));
+
+        Assert.Equal("known"u8, read["run"].Value.Span);
     }
 
     // These tests check results, not speed, so a busy machine gets enough time.
