@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Microsoft.OpenApi;
 using Microsoft.OpenApi.Reader;
 using Orca.Plans;
@@ -6,9 +7,12 @@ using Orca.Plans;
 namespace Orca.Tool.Apis;
 
 /// <summary>An OpenAPI document of version 2.0, 3.0, or 3.1. References to other files and hosts stay unresolved.</summary>
-internal sealed class ApiDocument(OpenApiDocument document)
+internal sealed partial class ApiDocument(OpenApiDocument document)
 {
     private const string Mend = "Correct the document, or export it again.";
+
+    private static readonly JsonDocumentOptions AsPeopleWrite =
+        new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     /// <summary>Gets the ways to log in that any operation accepts, each with the schemes that it needs together.</summary>
     public IEnumerable<OpenApiSecurityRequirement> Logins => (document.Security ?? []).Concat(
@@ -20,6 +24,11 @@ internal sealed class ApiDocument(OpenApiDocument document)
     public static Outcome<ApiDocument> Parse(string text, string name)
     {
         var start = text.AsSpan().TrimStart();
+        if (start.IsEmpty)
+        {
+            return new Problem($"{name} is empty.") { Advice = "Export the document again." };
+        }
+
         if (start is ['<', ..])
         {
             return new Problem($"{name} is a web page.") { Advice = "Name the document that it shows, such as /swagger/v1/swagger.json." };
@@ -29,7 +38,9 @@ internal sealed class ApiDocument(OpenApiDocument document)
         settings.AddYamlReader();
         try
         {
-            var (document, diagnostic) = OpenApiDocument.Parse(text, start is ['{', ..] ? "json" : "yaml", settings);
+            var (document, diagnostic) = start is ['{' or '/', ..]
+                ? OpenApiDocument.Parse(JsonSerializer.Serialize(JsonElement.Parse(text, AsPeopleWrite)), "json", settings)
+                : OpenApiDocument.Parse(text, "yaml", settings);
             return document?.Paths?.Values.Any(item => item.Operations?.Count > 0) == true ? new ApiDocument(document)
                 : diagnostic?.Errors is [var error, ..] ? Broken(error.Message, error.Pointer)
                 : new Problem($"{name} has no operations.") { Advice = "If they are in other files, bundle all into one." };
@@ -44,13 +55,14 @@ internal sealed class ApiDocument(OpenApiDocument document)
         catch (Exception e) when (e is OpenApiException or JsonException or SharpYaml.YamlException or InvalidOperationException
             or ArgumentException or FormatException or OverflowException)
         {
-            return Broken(e.Message, (e as OpenApiException)?.Pointer);
+            return Broken(e.Message, e is JsonException json ? $"line {json.LineNumber + 1}" : (e as OpenApiException)?.Pointer);
         }
 
         Problem Broken(string why, string? place)
         {
             var at = place is [_, ..] ? $" at {Redaction.ForDisplay(place)}" : "";
-            return new($"{name} isn't a valid OpenAPI document{at}: {PlainText.Cut(PlainText.OneLine(why), 200).TrimEnd('.')}.")
+            var cause = PlainText.Cut(PlainText.OneLine(PlaceFromZero().Replace(why, "")), 200).TrimEnd('.');
+            return new($"{name} isn't a valid OpenAPI document{at}: {cause}.")
             {
                 Advice = Mend,
             };
@@ -82,4 +94,8 @@ internal sealed class ApiDocument(OpenApiDocument document)
         var afterScheme = url.IndexOf("//", StringComparison.Ordinal) is >= 0 and var at ? url[(at + 2)..] : null;
         return (afterScheme is null ? url.TrimStart('.') : string.Concat(afterScheme.SkipWhile(c => c != '/'))).TrimEnd('/');
     }
+
+    // The parsers repeat the place, and count from 0 there.
+    [GeneratedRegex(@"\(Lin: .*\): | LineNumber: .*")]
+    private static partial Regex PlaceFromZero();
 }

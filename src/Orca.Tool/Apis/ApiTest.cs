@@ -58,7 +58,7 @@ internal sealed class ApiTest(string source, string file, ParseResult parsed)
         catch (Exception e) when (e is OpenApiException or InvalidOperationException { Source: "Microsoft.OpenApi" })
         {
             // References are only followed by now.
-            return new Problem($"The document has a broken reference: {PlainText.Cut(PlainText.OneLine(e.Message), 200)}")
+            return new Problem($"The document has a broken reference: {PlainText.Cut(PlainText.OneLine(e.Message), 200).TrimEnd('.')}.")
             {
                 Advice = "Correct it, or leave its operations out with --only.",
             };

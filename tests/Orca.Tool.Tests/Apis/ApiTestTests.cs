@@ -10,7 +10,8 @@ public sealed class ApiTestTests : IAsyncLifetime
     private const string Key = "X-Api-Key: open-sesame";
 
     private const string WithKeyOfAPattern = """
-        { "openapi": "3.1.0", "paths": { "/flags/{code}": { "get": {} }, "/flags": { "post": { "tags": [ "flags" ],
+        // With a comment and a last comma, as people write it.
+        { "openapi": "3.1.0", "paths": { "/flags/{code}": { "get": {}, }, "/flags": { "post": { "tags": [ "flags" ],
           "requestBody": { "content":
             { "application/json": { "schema": { "properties": { "code": { "pattern": "^[A-Z]{2}$", "examples": ["DE"] } } } } } } } } } }
         """;
@@ -243,8 +244,9 @@ public sealed class ApiTestTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("a.json", "{ \"openapi\": \"3.0.0\",\n\"paths\": { ]", "", "Line")]
-    [InlineData("a.yaml", "openapi: 3.0.0\npaths:\n  /a: [\n b: }", "", "Lin")]
+    [InlineData("a.json", "{ \"openapi\": \"3.0.0\",\n\"paths\": { ]", "", "at line 2: ']' is an invalid start of a property name")]
+    [InlineData("a.json", " ", "", "is empty")]
+    [InlineData("a.yaml", "openapi: 3.0.0\npaths:\n  /a: [\n b: }", "", "at line 4")]
     [InlineData("a.yaml", "openapi: 4.0.0\npaths: {}", "", "'4.0.0'")]
     [InlineData("a.yaml", "openapi: 3.1.0\ninfo: { title: a, version: b }\npaths: {}", "", "has no operations")]
     [InlineData("a.json", "<!doctype html>", "", "is a web page")]
