@@ -26,9 +26,8 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
     ];
 
     // Under light load, the compiler costs more than it saves. With a small CPU quota, each of its bursts also pauses the users.
-    // These settings optimize a method once instead of twice, and only after 10,000 calls.
-    private static readonly (string Name, string Value)[] SparingSettings =
-        [("DOTNET_TieredPGO", "0"), ("DOTNET_TC_CallCountThreshold", "2710")];
+    // This optimizes a method once instead of twice. A higher threshold of calls saves nothing, and lengthens each iteration.
+    private static readonly (string Name, string Value)[] SparingSettings = [("DOTNET_TieredPGO", "0")];
 
     /// <summary>Whether the child compiles as little as it can, for light load. Default: no.</summary>
     public bool SparesCompiler { get; init; }
