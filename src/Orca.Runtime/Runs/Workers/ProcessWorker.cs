@@ -70,7 +70,11 @@ internal sealed class ProcessWorker(ProcessWorkerOptions options) : ITestWorker
             return problems[0];
         }
 
-        host = host with { SparesCompiler = CompilerWait.ShouldSpareCompiler(Plan, options.Processors) };
+        host = host with
+        {
+            SparesCompiler = CompilerWait.ShouldSpareCompiler(Plan, options.Processors),
+            HasSmallQuota = options.Processors < 1,
+        };
         _output = new TestOutput(assignment.RunId, _logger) { Mask = _mask, SharesConsole = host.SharesConsole };
         if (!ChildProcess.Start(host, options.Environment, options.MemoryLimit, _output, options.Clock, Receive).TryGet(out _child, out problems))
         {

@@ -73,11 +73,11 @@ public sealed class ProcessWorkerTests : IDisposable
     }
 
     [Theory]
-    [InlineData(0.1, 50, "0")]
-    [InlineData(1, 50, "0")]
-    [InlineData(1, 2_000, "")]
-    [InlineData(0.5, 2_000, "")]
-    public async Task PrepareAsync_LowRate_OptimizesWithoutAProfile(double processors, int rate, string tieredPgo)
+    [InlineData(0.1, 50, 10_000)]
+    [InlineData(1, 50, 1_000)]
+    [InlineData(1, 2_000, 1_000)]
+    [InlineData(0.5, 2_000, 1_000)]
+    public async Task PrepareAsync_LowRateOnASmallQuota_PutsOffTheOptimizingCompiler(double processors, int rate, int calls)
     {
         using var notes = new TempFolder();
         var note = Path.Combine(notes.Path, "calls");
@@ -85,7 +85,7 @@ public sealed class ProcessWorkerTests : IDisposable
             public sealed class SampleLoadTest : ILoadTest
             {
                 public SampleLoadTest() =>
-                    System.IO.File.WriteAllText(@"{{note}}", Environment.GetEnvironmentVariable("DOTNET_TieredPGO"));
+                    System.IO.File.WriteAllText(@"{{note}}", Environment.GetEnvironmentVariable("DOTNET_TC_CallCountThreshold"));
 
                 public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => default;
             }
@@ -94,7 +94,7 @@ public sealed class ProcessWorkerTests : IDisposable
         await using var worker = await PrepareAsync(
             $$"""{ "rate": {{rate}}, "for": "10s" }""", package, processors, new("http://127.0.0.1:9/"));
 
-        Assert.Equal(tieredPgo, await File.ReadAllTextAsync(note, Ct));
+        Assert.Equal(calls, Convert.ToInt32(await File.ReadAllTextAsync(note, Ct), 16));
     }
 
     [Theory]

@@ -25,12 +25,17 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
         ("DOTNET_GCLOHThreshold", "100000"),
     ];
 
-    // Under light load, the compiler costs more than it saves. With a small CPU quota, each of its bursts also pauses the users.
-    // This optimizes a method once instead of twice. A higher threshold of calls saves nothing, and lengthens each iteration.
-    private static readonly (string Name, string Value)[] SparingSettings = [("DOTNET_TieredPGO", "0")];
+    // Under light load, the compiler costs more than it saves. This optimizes a method once instead of twice.
+    private static readonly (string Name, string Value) WithoutProfile = ("DOTNET_TieredPGO", "0");
+
+    // With a small CPU quota, each burst of the compiler pauses the users. Elsewhere, 10,000 calls only lengthen each iteration.
+    private static readonly (string Name, string Value) AfterManyCalls = ("DOTNET_TC_CallCountThreshold", "2710");
 
     /// <summary>Whether the child compiles as little as it can, for light load. Default: no.</summary>
     public bool SparesCompiler { get; init; }
+
+    /// <summary>Whether the child has less than one processor. Default: no.</summary>
+    public bool HasSmallQuota { get; init; }
 
     /// <summary>The folders below which the paths of <see cref="Deps"/> begin, if that isn't the host's own file. Default: none.</summary>
     public string[] ProbingPaths { get; init; } = [];
@@ -78,7 +83,8 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
         };
         environment.Restrict(start.Environment);
 
-        foreach (var (name, value) in SparesCompiler ? SparingSettings.Concat(LoadSettings) : LoadSettings)
+        (string, string)[] sparing = !SparesCompiler ? [] : HasSmallQuota ? [WithoutProfile, AfterManyCalls] : [WithoutProfile];
+        foreach (var (name, value) in sparing.Concat(LoadSettings))
         {
             start.Environment.TryAdd(name, value);
         }
