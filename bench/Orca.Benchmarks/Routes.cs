@@ -1,6 +1,5 @@
 using BenchmarkDotNet.Attributes;
 using Orca.Measurement;
-using Orca.Plans;
 
 namespace Orca.Benchmarks;
 

@@ -154,7 +154,7 @@ public sealed class GateTests : HostedDashboard
     {
         const string Guarded = "trust headers proxy certificate certificateKey auth unixSocket resolve";
         const string Harmless = "version compression timeout connections expect reactor redirects cookies sourceAddresses "
-            + "connectionLifetime discardBodies assets libraries renewLogin tlsResumption otherClients";
+            + "connectionLifetime discardBodies assets libraries renewLogin tlsResumption otherClients routes";
 
         Assert.Empty(PlanKeys.Http.Names.Except($"{Guarded} {Harmless}".Split(' ')));
     }

@@ -84,7 +84,7 @@ public sealed class BadInputTests : IDisposable
         { "run orca.json -X POST", "'--method' is for a URL" },
         { "new load.cs", "load.cs already exists" },
         { "new Shop.http", "isn't the name of a C# file" },
-        { "new next.cs --from orca.json", "is neither a URL nor a .http file" },
+        { "new next.cs --from orca.json", "is no OpenAPI document" },
         { "drone --redis 127.0.0.1:{closed} --allow Acme.*", "Redis at 127.0.0.1:{closed} cannot be reached" },
         { "drone --redis localhost:1 --allow Acme.* --isolation none", "'--isolation none' isn't valid. Use Process or InProcess." },
         { "drone --redis localhost:1 --allow Acme.* --memory-limit much", "much" },

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Orca.Plans;
 
 namespace Orca.Measurement;
 

@@ -5,24 +5,6 @@ using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Apis;
 
-/// <summary>How a test gets a parameter's value, and its text in the rehearsal.</summary>
-internal sealed record Argument(ApiParameter Parameter, Value Value, string Text)
-{
-    /// <summary>Gets the place in a response that it comes from, or null.</summary>
-    public Field? Field { get; init; }
-
-    public Value InAddress => Value switch
-    {
-        Literal => Uri.EscapeDataString(Text),
-        Variable when Text is not "" && Text == Uri.EscapeDataString(Text) => Value,
-        Variable when Samples.TypeOf(Parameter.Schema) == JsonSchemaType.Integer || Samples.FormatOf(Parameter.Schema) == "uuid" => Value,
-        _ => new Encoded(Value, PartEncoding.Percent),
-    };
-
-    public static Argument Of(ApiParameter parameter, Field field) =>
-        new(parameter, field.ReadFor(parameter), field.Text) { Field = field };
-}
-
 /// <summary>An operation with the values of its parameters, those of its path first.</summary>
 internal sealed record ApiCall(ApiOperation Operation, List<Argument> Arguments)
 {
@@ -54,4 +36,22 @@ internal sealed record ApiCall(ApiOperation Operation, List<Argument> Arguments)
             Headers = [.. InHeaders.Select(one => new NamedValue(one.Parameter.Name, one.Value)), .. Accepts],
         };
     }
+}
+
+/// <summary>How a test gets a parameter's value, and its text in the rehearsal.</summary>
+internal sealed record Argument(ApiParameter Parameter, Value Value, string Text)
+{
+    /// <summary>Gets the place in a response that it comes from, or null.</summary>
+    public Field? Field { get; init; }
+
+    public Value InAddress => Value switch
+    {
+        Literal => Uri.EscapeDataString(Text),
+        Variable when Text is not "" && Text == Uri.EscapeDataString(Text) => Value,
+        Variable when Samples.TypeOf(Parameter.Schema) == JsonSchemaType.Integer || Samples.FormatOf(Parameter.Schema) == "uuid" => Value,
+        _ => new Encoded(Value, PartEncoding.Percent),
+    };
+
+    public static Argument Of(ApiParameter parameter, Field field) =>
+        new(parameter, field.ReadFor(parameter), field.Text) { Field = field };
 }

@@ -34,6 +34,14 @@ internal sealed partial class ApiDocument(OpenApiDocument document)
             return new Problem($"{name} is a web page.") { Advice = "Name the document that it shows, such as /swagger/v1/swagger.json." };
         }
 
+        if (!text.Contains("openapi", StringComparison.Ordinal) && !text.Contains("swagger", StringComparison.Ordinal))
+        {
+            return new Problem($"{name} is no OpenAPI document.")
+            {
+                Advice = "Name one, a .http file, or a .har file. To load an address itself, add --method GET.",
+            };
+        }
+
         var settings = new OpenApiReaderSettings { RuleSet = ValidationRuleSet.GetEmptyRuleSet(), LoadExternalRefs = false };
         settings.AddYamlReader();
         try

@@ -1,5 +1,4 @@
 using Orca.Measurement;
-using Orca.Plans;
 using Orca.Tool.Scripts;
 
 namespace Orca.Tool.Apis;

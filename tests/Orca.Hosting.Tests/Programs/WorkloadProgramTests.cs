@@ -50,7 +50,7 @@ public sealed class WorkloadProgramTests
 
     [Fact]
     public async Task Run_TwoCallsOfStartAfter_AreRefused() =>
-        Assert.Equal(ExitCode.BadInput, (await RunAsync([], change: test => test
+        Assert.Equal(ExitCode.BadInput, (await RunAsync(options: null, change: test => test
             .Scenario("last", Load.Rate(1).For(seconds: 1), (_, _) => NoteAsync("last")).StartAfter("seed").StartAfter("buy"))).ExitCode);
 
     [Theory]
@@ -58,17 +58,18 @@ public sealed class WorkloadProgramTests
     [InlineData("target.connections.max < 90")]
     public async Task Run_LimitOnTheTargetWithoutASource_IsRefusedBeforeTheLoad(string threshold)
     {
-        var result = await RunAsync(["--set", "targetMetrics.connections=up", "--threshold", threshold]);
+        var result = await RunAsync(options: null, change: test => test.TargetMetric("connections", "up").Threshold(threshold));
 
         Assert.Equal((ExitCode.BadInput, 0), (result.ExitCode, _done.Count));
     }
 
     private int Count(string scenario) => _done.Count(name => name == scenario);
 
-    private async Task<LoadTestResult> RunAsync(string[] options, bool seedFails = false, Action<LoadTest>? change = null)
+    // With options, it is a program, which a refusal would end.
+    private async Task<LoadTestResult> RunAsync(string[]? options, bool seedFails = false, Action<LoadTest>? change = null)
     {
         using var folder = new TempFolder();
-        var test = LoadTest.Create(["--out", folder.Path, "--quiet", .. options])
+        var test = (options is null ? LoadTest.Create() : LoadTest.Create(["--out", folder.Path, "--quiet", .. options]))
             .Plan(plan => plan.Interval(TimeSpan.FromMilliseconds(200)))
             .Scenario("seed", Load.Iterations(4, users: 2).For(minutes: 1), async (_, ct) =>
             {

@@ -13,7 +13,7 @@ public sealed class MalformedDocumentTests
     public MalformedDocumentTests() => _swarm = new(log: _trace);
 
     [Theory]
-    [InlineData("128:0\\u002B2*64", "128:0,0")]
+    [InlineData("128:0+2*64", "128:0,0")]
     [InlineData("\"roster\":[", "\"roster\":7,\"more\":[")]
     [InlineData("{\"v\":3", "{\"v\":4")]
     [InlineData("{", "")]

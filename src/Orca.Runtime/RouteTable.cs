@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Orca.Plans;
+namespace Orca;
 
 /// <summary>Finds the most specific template of a path, such as <c>/repos/{owner}/{repo}</c>. Thread-safe.</summary>
 /// <remarks>From the left, a segment's text wins over text with placeholders, that over one placeholder, and that over the rest.</remarks>

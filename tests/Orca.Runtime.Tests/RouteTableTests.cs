@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
-using Orca.Plans;
 using Orca.Results;
 using Orca.TestKit;
 using Orca.Tests.Oracles;
+using Orca.Tests.Plans;
 
-namespace Orca.Tests.Plans;
+namespace Orca.Tests;
 
 public sealed class RouteTableTests
 {
