@@ -134,6 +134,8 @@ internal static class ThresholdJudge
         statistic.Kind is StatisticKind.Rate or StatisticKind.Count or StatisticKind.Checks
         || statistic is { Kind: StatisticKind.Metric, MetricStatistic: null or "count" or "sum" or "rate" };
 
+    public static bool IsRate(Statistic statistic) => statistic is { Kind: StatisticKind.Rate } or { MetricStatistic: "rate" };
+
     /// <summary>Whether a threshold counts as failed before the end of the run. For example, <c>count &gt; 100</c> doesn't, because the count still grows.</summary>
     public static bool IsBrokenEarly(Threshold threshold, ThresholdResult result)
     {

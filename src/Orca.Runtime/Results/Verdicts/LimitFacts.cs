@@ -81,8 +81,7 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
 
     // Once a fixed number of iterations has passed, a faster drone would have counted no more.
     private bool GrowsWithSpeed(Statistic statistic) => ThresholdJudge.IsAmount(statistic) && !one.Planned!.InPercent
-        && (statistic is { Kind: StatisticKind.Rate } or { MetricStatistic: "rate" }
-            || run.Plan.Iterations is not { } planned || run.Judged.Swarm.Passed < planned);
+        && (ThresholdJudge.IsRate(statistic) || run.Plan.Iterations is not { } planned || run.Judged.Swarm.Passed < planned);
 
     // What never occurred although whole iterations passed is a mistake in the threshold, or in the target.
     private bool NeverOccurred() => _set.Passed > 0 && !run.EndedEarly
