@@ -85,8 +85,9 @@ internal sealed class ApiLogin(Dictionary<string, string> headers, ApiDocument d
         var ways = document.Logins.Where(login => login.Count > 0).Select(login => login.Keys.Select(PlaceOf).ToList())
             .OrderBy(way => way.Exists(place => place.IsInQuery)).Append([(Authorization, false)])
             .Select(way => way.FindAll(place => !Sends(place.Name) && !(hasAuth && place.Name == Authorization))).ToList();
-        var chosen = ways.Find(way => way.TrueForAll(IsSet));
-        if ((chosen ?? (rehearses || hasLogin || ways is [_] ? null : ways[0])) is not { } way)
+        var hasSchemes = ways.Count > 1;
+        var assumed = hasSchemes && !rehearses && !hasLogin ? ways[0] : null;
+        if ((ways.Find(way => way.TrueForAll(IsSet)) ?? assumed) is not { } way)
         {
             var name = ways[0].Find(place => !IsSet(place)).Name;
             var value = name == Authorization ? "that header's whole value, such as 'Bearer TOKEN'" : "the key";

@@ -23,6 +23,9 @@ internal sealed record ApiParameter(string Name, IOpenApiParameter? Own, string 
 
     public static string LastWordOf(string form) => form.Split('/').LastOrDefault(word => !word.Contains('{')) ?? "";
 
+    /// <summary>Returns whether its name ends with that of a field, as <c>indexUid</c> does with <c>uid</c>.</summary>
+    public bool EndsLike(string field) => Field.Stem(Name).EndsWith(Field.Stem(field), StringComparison.Ordinal);
+
     /// <summary>Returns the fields that it is sent as. An object has one for each property, or is one text.</summary>
     public IEnumerable<ApiParameter> Spread()
     {

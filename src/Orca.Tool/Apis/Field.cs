@@ -72,7 +72,8 @@ internal sealed record Field(ApiOperation Source, object[] Keys, string Text, bo
     /// <summary>Rates how likely it is the value of a parameter, by paths, names, and types. Null if it can't be.</summary>
     public int? Rate(ApiParameter wanted)
     {
-        var (name, topic) = (Stem(wanted.Name), Stem(wanted.Topic));
+        var name = Stem(wanted.Name);
+        var topic = Stem(wanted.Topic);
         var relation = Source.Form == wanted.Before ? 100 : IsAbout(topic) || IsAbout(name) || RefersTo(Source.Topic, name) ? 40 : 0;
         if (RateName(name, isRelated: relation > 0) is not { } likeness
             || !Fits(Samples.TypeOf(wanted.Schema), Samples.FormatOf(wanted.Schema)))

@@ -24,7 +24,7 @@ internal sealed record NewRow(Argument Id, string? KeyField)
         var answered = Field.ListAll(create.Operation, sample).Where(field => field.Keys is [string]).Select(field => field.Names[0]);
         var key = unique.Find(name => name == listed)
             ?? FindKey([.. answered.DefaultIfEmpty(listed).OfType<string>(), .. sent.Keys], wanted)
-            ?? unique.Find(name => Field.Stem(wanted.Name).EndsWith(Field.Stem(name), StringComparison.Ordinal));
+            ?? unique.Find(wanted.EndsLike);
         if (key is null)
         {
             var location = new Extraction(create.Operation.Number, ExtractionKind.MatchInHeader, "([^/?]+)/?(?:[?].*)?$", "Location");
@@ -42,7 +42,7 @@ internal sealed record NewRow(Argument Id, string? KeyField)
     {
         var same = names.Find(name => Field.Stem(name) == Field.Stem(wanted.Name));
         var own = names.Find(name => Field.IsIdOf(wanted.Topic, name));
-        return !Field.Stem(wanted.Name).EndsWith("id", StringComparison.Ordinal) ? same
+        return !wanted.EndsLike("id") ? same
             : same is null ? own
             : own is null || Field.IsIdOf(wanted.Topic, same) ? same
             : null;

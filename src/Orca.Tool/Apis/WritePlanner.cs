@@ -63,7 +63,8 @@ internal sealed class WritePlanner(List<ApiOperation> all, ApiChoice choice, Api
     // Returns why it can't.
     private string? AddCall(ApiOperation operation)
     {
-        var (ids, isNamed) = (operation.InPath.ConvertAll(FindCreated), choice.Named.Contains(operation));
+        var ids = operation.InPath.ConvertAll(FindCreated);
+        var isNamed = choice.Named.Contains(operation);
         var isOwn = ids is [] ? IsCreate(operation) : !ids.Contains(null);
         if (!isOwn && operation.Method == "DELETE")
         {
@@ -99,12 +100,12 @@ internal sealed class WritePlanner(List<ApiOperation> all, ApiChoice choice, Api
         || (operation.AnswersCreated && all.Exists(list => list.Method == "GET" && list.Form == operation.Form)));
 
     // A create with such a key can replace a row.
-    private bool IsOldKey(ApiOperation create, NamedValue field) => RequestBodies.FindUnique(field.Value) is null
-        && _keys[create.Form].Any(key => Field.Stem(key.Name).EndsWith(Field.Stem(field.Name), StringComparison.Ordinal));
+    private bool IsOldKey(ApiOperation create, NamedValue field) =>
+        RequestBodies.FindUnique(field.Value) is null && _keys[create.Form].Any(key => key.EndsLike(field.Name));
 
     private Argument? FindCreated(ApiParameter wanted)
     {
-        if (_posts[wanted.Before].FirstOrDefault() is { } create && !_underWay.Contains(create) && _created.TryAdd(wanted.Before, null))
+        if (_posts[wanted.Before].FirstOrDefault() is { } create && !_underWay.Contains(create) && !_created.ContainsKey(wanted.Before))
         {
             Plan(create);
             var listed = reads.Known.GetValueOrDefault(wanted.Before)?.Field is { Names: [var name] } ? name : null;
