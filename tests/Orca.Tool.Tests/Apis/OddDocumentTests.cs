@@ -19,7 +19,7 @@ public sealed class OddDocumentTests
 
     [Fact]
     public async Task New_OddNamesAndCycles_CompilesWithoutAWarningAndKeepsThemText() =>
-        await Seeds.EachAsync(1, Seeds.Count(few: 20, many: 1_000), async seed =>
+        await Seeds.EachAsync(1, Seeds.Count(few: 40, many: 2_000), async seed =>
         {
             using var folder = new TempFolder();
             folder.Write("api.json", Draw(new(seed)).ToJsonString());
@@ -43,7 +43,7 @@ public sealed class OddDocumentTests
 
     [Fact]
     public async Task New_DamagedDocument_WritesATestOrOneSentence() =>
-        await Seeds.EachAsync(1, Seeds.Count(few: 60, many: 3_000), async seed =>
+        await Seeds.EachAsync(1, Seeds.Count(few: 150, many: 10_000), async seed =>
         {
             using var folder = new TempFolder();
             var random = new Random(seed);
