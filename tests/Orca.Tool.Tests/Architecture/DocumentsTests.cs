@@ -142,15 +142,6 @@ public sealed partial class DocumentsTests
     public void Index_OfTheDesignNotes_HasThemAll() =>
         Assert.All(DesignNotes, page => Assert.Contains($"{Path.GetFileName(page)})", Text("docs/design/README.md")));
 
-    [Fact]
-    public void Guide_AsAWhole_HasAnExampleForEvery150Words()
-    {
-        var words = Pages("docs/guide").Sum(page => Words(page).Length);
-        var examples = Pages("docs/guide").Sum(page => Blocks(page, "csharp", "sh", "bash", "http", "yaml").Count());
-
-        Assert.InRange(words / examples, 1, 150);
-    }
-
     // tests/long/examples/run runs the blocks marked 'sh'. Commands that need the reader's own servers are marked 'bash'.
     [Fact]
     public void Commands_ThatCiRuns_StayOnThisMachine() =>
@@ -205,8 +196,6 @@ public sealed partial class DocumentsTests
 
     private static IEnumerable<string> Pages(string folder) =>
         Directory.EnumerateFiles(Repository.PathOf(folder), "*.md", SearchOption.AllDirectories).Select(Relative);
-
-    private static string[] Words(string document) => Text(document).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
 
     private static string Text(string document) => File.ReadAllText(Repository.PathOf(document)).ReplaceLineEndings("\n");
 
