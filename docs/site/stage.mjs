@@ -54,8 +54,9 @@ const write = (name, content) => {
 
 for (const file of files) write(place(file), isImage(file) ? readFileSync(file) : convert(file));
 
-// The search leaves out source code, and the index, whose entries repeat the pages.
-const searched = [...files].filter(file => file.endsWith('.md') && file !== 'docs/README.md');
+// The search leaves out source code, the index, whose entries repeat the pages, and the design notes, which users don't need.
+const UNSEARCHED = /^docs\/(README\.md|architecture\.md|design\/)/;
+const searched = [...files].filter(file => file.endsWith('.md') && !UNSEARCHED.test(file));
 write('sections.json', JSON.stringify(searched.flatMap(file => listSections(place(file).replace(/md$/, 'html'), read(file)))));
 
 // A heading of the index begins a group, and the first link of a row or a list item is an entry.
