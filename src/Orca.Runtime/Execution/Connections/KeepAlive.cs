@@ -28,6 +28,7 @@ internal sealed class KeepAlive
     public static bool IsIdempotent(HttpMethod method) => method.Method is "GET" or "HEAD" or "PUT" or "DELETE" or "OPTIONS" or "TRACE" or "QUERY";
 
     /// <summary>Returns whether an HTTP/2 request failed because its connection ended or didn't take it, without an error of the protocol.</summary>
+    /// <remarks>A server can also reset a busy connection, as nginx does with <c>lingering_close off</c>. A POST then fails.</remarks>
     public static bool IsEndOfHttp2(Exception failure) => failure is HttpRequestException { HttpRequestError: not (HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError) }
         && failure.GetBaseException() is HttpProtocolException { ErrorCode: Http2NoError or Http2RefusedStream } or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded } or SocketException;
 

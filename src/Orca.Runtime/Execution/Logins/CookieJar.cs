@@ -7,7 +7,10 @@ using System.Text;
 namespace Orca.Execution.Logins;
 
 /// <summary>Keeps and sends the cookies of one user by RFC 6265, sections 5.3 and 5.4. Thread-safe.</summary>
-/// <remarks><see cref="CookieContainer"/> follows older rules: it splits values at commas, and rejects common dates.</remarks>
+/// <remarks>
+/// <see cref="CookieContainer"/> follows older rules: it splits values at commas, and rejects common dates.
+/// Unlike a browser, this jar ignores <c>SameSite</c>, and doesn't use the Public Suffix List.
+/// </remarks>
 internal sealed class CookieJar(TimeProvider time, Uri target) : UserCookies
 {
     public const int MaxPerDomain = 180;

@@ -10,6 +10,7 @@ namespace Orca.Execution.Logins;
 /// <summary>Logs one user in to the target, with one account. Thread-safe.</summary>
 /// <remarks>
 /// NTLM and Negotiate need all their rounds on one connection, so .NET's handler does them, with this object's credentials.
+/// On Linux, Kerberos blocks a thread while it authenticates, and the account 'process' uses the ticket from kinit.
 /// </remarks>
 internal sealed class UserLogin(HttpAuth auth, Account? account, Uri target, Routes routes, ScenarioRecorder recorder) : ICredentials
 {
@@ -49,6 +50,7 @@ internal sealed class UserLogin(HttpAuth auth, Account? account, Uri target, Rou
         var own = Handshake.ReadAuthorization(request);
 
         // Without this header, .NET asks DNS for the name of the service.
+        // With it, the service principal name has any port but the default one, as in HTTP/shop.example:8443.
         var addsHost = auth.IsForConnections && routes.Leads(request.RequestUri!)
             && !request.Headers.NonValidated.Contains("Host")
                 && request.Headers.TryAddWithoutValidation("Host", HostOf(request.RequestUri!));

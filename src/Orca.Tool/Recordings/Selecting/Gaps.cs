@@ -68,7 +68,7 @@ internal static partial class Gaps
 
         if (visit.Steps.Exists(step => step.Request.Headers.Exists(header => IsLoginOfBrowser(header, step))))
         {
-            notes.Add("The browser itself logged in. Run the test with --auth and --account, as docs/guide/requests.md shows.");
+            notes.Add("The browser itself logged in. Run the test with --auth and --account, as docs/guide/logins.md shows.");
         }
         else if (!logsIn && recording.Typed?.ValueOf("password") is [_, ..])
         {
