@@ -58,7 +58,7 @@ public sealed class WebCall
 
     /// <summary>Returns the call with a header, which replaces one of the same name.</summary>
     /// <param name="name">The name. It can be <c>Content-Type</c>.</param>
-    /// <param name="value">The value.</param>
+    /// <param name="value">The value. A header with an empty one isn't sent.</param>
     public WebCall Header(string name, string value) => new(_user, _call with { Headers = _call.Headers.Add((name, value)) });
 
     /// <summary>Returns the call with a body of JSON. Names stay as they are written.</summary>

@@ -30,6 +30,7 @@ public sealed partial class WebPage
     public string Text => ShownText.Of(Page.Tree.Document);
 
     /// <summary>Gets the page's source, for a value inside a script.</summary>
+    /// <remarks>It is empty for a call's download that is binary, or larger than a page may be.</remarks>
     public string Content => Page.Content;
 
     /// <summary>Gets the page's message if the last navigation was a form that it refused, or else <see langword="null"/>.</summary>
@@ -42,6 +43,7 @@ public sealed partial class WebPage
     public Task GotoAsync(string address, CancellationToken ct) => RunAsync(new(GestureKind.Open, address, Until: null), ct);
 
     /// <summary>Types a text, or chooses an option or a radio button by its text or value. A password is a secret from then on.</summary>
+    /// <remarks>It also sets a read-only field, as a date picker would. Name a group of choices by its <c>legend</c>.</remarks>
     /// <param name="field">The field's label, name, ID, or placeholder.</param>
     /// <param name="value">The text or the choice. For a checkbox, <c>true</c> or <c>false</c>.</param>
     /// <exception cref="PageException">The page has no such field or choice, or has several.</exception>
@@ -101,12 +103,14 @@ public sealed partial class WebPage
     }
 
     /// <summary>Follows a link, or submits a form with a button. Of several buttons, it takes the one in the filled form.</summary>
+    /// <remarks>In Blazor, the text can also be an <c>aria-label</c>, a <c>title</c>, or a CSS selector with . or # or [.</remarks>
     /// <param name="text">The whole text, or the value, name, or ID. It names the step.</param>
     /// <param name="ct">The token of the start or the iteration.</param>
     /// <exception cref="PageException">The page has no such link or button, has several, or refuses the form.</exception>
     public Task ClickAsync(string text, CancellationToken ct) => RunAsync(new(GestureKind.Click, Needed(text), Until: null), ct);
 
     /// <summary>Submits the filled form, as the Enter key does. If none is filled, it submits the only one.</summary>
+    /// <remarks>For a filled field outside any form, it sends that field's htmx request.</remarks>
     /// <param name="ct">The token of the start or the iteration.</param>
     /// <exception cref="PageException">The page has no form, has several, or refuses the form.</exception>
     public Task SubmitAsync(CancellationToken ct) => RunAsync(new(GestureKind.Submit, "", Until: null), ct);
@@ -149,6 +153,7 @@ public sealed partial class WebPage
     }
 
     /// <summary>Fails the iteration unless the page shows a text. Case matters, and the values of fields don't count.</summary>
+    /// <remarks>Text in <c>noscript</c> or in a closed <c>dialog</c> doesn't count. That of a page before its refresh does.</remarks>
     /// <param name="text">The text.</param>
     /// <exception cref="PageException">The page doesn't show it.</exception>
     public WebPage EnsureText(string text)

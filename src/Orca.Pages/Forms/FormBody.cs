@@ -17,6 +17,8 @@ internal sealed record FormBody(string ContentType, ReadOnlyMemory<byte> Bytes)
     public static FormBody Of(List<Entry> entries, string? enctype, Encoding encoding) => enctype?.ToLowerInvariant() switch
     {
         "multipart/form-data" => Multipart(entries, encoding),
+
+        // This follows the button's formmethod, whereas Chromium goes by the form's method.
         "text/plain" => new(
             "text/plain", Charset.Encode(string.Concat(entries.Select(entry => $"{Crlf(entry.Name)}={Crlf(entry.Value)}\r\n")), encoding)),
         _ => OfQuery(Query(entries, encoding)),

@@ -81,6 +81,7 @@ internal sealed class FormInput
     }
 
     /// <summary>Returns what a form sends, by "constructing the entry list" of the HTML standard.</summary>
+    /// <remarks>Unlike a browser, it ignores <c>wrap="hard"</c> and <c>dir="auto"</c>.</remarks>
     public List<Entry> EntriesOf(PageTree tree, IElement form, Control? button, string charset) =>
         EntriesOf(tree.ControlsOf(form), button, charset);
 
