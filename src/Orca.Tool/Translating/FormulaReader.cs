@@ -76,6 +76,7 @@ internal sealed class FormulaReader(ScriptScope scope)
     private static Formula Number(double value) => new(Operation.Json, value.ToString(CultureInfo.InvariantCulture));
 
     // Formulas have one null, but the type of JavaScript's isn't that of a missing value.
+    // So typeof tells the two apart for a property, but not for a variable that holds its value.
     private Formula ReadType(Node value) => Read(value) switch
     {
         _ when value is NullLiteral => new(Operation.Text, "object"),
