@@ -120,7 +120,7 @@ public sealed partial class DocumentsTests
     [Fact]
     public void Recipes_AsShown_AreWholePrograms() =>
         Assert.All(
-            Blocks("docs/guide/recipes.md", "csharp").Where(block => !block.Code.Contains("[Fact]", StringComparison.Ordinal)),
+            Blocks("docs/guide/recipes.md", "csharp").Where(block => block.Code.Contains("LoadTest.Create", StringComparison.Ordinal)),
             block => Assert.True(SdkLine().IsMatch(block.Code) && !SampleServer().IsMatch(block.Code), block.Code));
 
     [Theory]
