@@ -19,6 +19,7 @@ internal static class RowDeal
         var dealer = new Dealer(drones, SlotDeal.GetOwners(plan, locations ?? new string?[drones]));
 
         // Rows go round the slots or, if closed load is all there is, round its users.
+        // With fewer users than drones, the idle drones then get no rows, even if somebody adds users during the run.
         var round = schedules is [{ PeakUsers: > 0 } only] && only.ArrivalsBefore(only.End) == 0 ? only.PeakUsers : dealer.Owners.Length;
         var (usual, needed) = (dealer.Spread(0, rows, round), CountNeeded(schedules, dealer, rows));
         var spare = rows - needed.Sum();
