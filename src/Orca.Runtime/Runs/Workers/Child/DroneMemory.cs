@@ -12,6 +12,7 @@ internal static partial class DroneMemory
     /// On Linux, keeps other processes of the user from reading this one's memory and <c>/proc/…/environ</c>. This also prevents dumps and
     /// debuggers, so it does nothing if dumps are enabled or a debugger is attached.
     /// </summary>
+    /// <remarks>CAP_SYS_PTRACE, CAP_PERFMON, and CAP_SYS_ADMIN get past this. Root has them outside a container.</remarks>
     public static void Protect()
     {
         if (OperatingSystem.IsLinux() && !Debugger.IsAttached && Environment.GetEnvironmentVariable("DOTNET_DbgEnableMiniDump") != "1")
