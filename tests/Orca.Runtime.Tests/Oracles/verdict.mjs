@@ -1,4 +1,4 @@
-// Predicts the verdict of a run from its report.json, by the rule in docs/reference/how-it-measures.md. It shares no code with Orca.
+// Predicts the verdict of a run from its report.json, by the rule in docs/guide/verdicts.md. It shares no code with Orca.
 //   node verdict.mjs report.json    or, with one report on each line:    node verdict.mjs < reports.jsonl
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';

@@ -3,7 +3,7 @@ using Orca.Results;
 
 namespace Orca.Tests.Results;
 
-/// <summary>Tests the rules in docs/reference/how-it-measures.md, section "The verdict".</summary>
+/// <summary>Tests the rules in docs/guide/verdicts.md.</summary>
 public class VerdictJudgeTests
 {
     private static readonly Threshold _broken = Thresholds.That("pay count > 1000", new(StatisticKind.Count), ">", 1000);

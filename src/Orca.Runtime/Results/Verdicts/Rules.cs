@@ -6,7 +6,7 @@ using Orca.Results.Thresholds;
 
 namespace Orca.Results.Verdicts;
 
-/// <summary>The rules that a run must keep, as docs/reference/how-it-measures.md lists them. They don't ask who is to blame.</summary>
+/// <summary>The rules that a run must keep, as docs/guide/verdicts.md lists them. They don't ask who is to blame.</summary>
 internal sealed class Rules(RunOutcome run, int scenario)
 {
     private readonly string _name = run.Plan.Scenarios[scenario].Name;

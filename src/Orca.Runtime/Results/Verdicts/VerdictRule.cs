@@ -2,7 +2,7 @@ using Orca.Plans;
 
 namespace Orca.Results.Verdicts;
 
-/// <summary>The rule of the verdict, as docs/reference/how-it-measures.md states it. It reads only what the report stores.</summary>
+/// <summary>The rule of the verdict, as docs/guide/verdicts.md states it. It reads only what the report stores.</summary>
 internal static class VerdictRule
 {
     public const int FewIterations = 10;
