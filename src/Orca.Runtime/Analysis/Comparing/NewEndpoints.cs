@@ -4,6 +4,7 @@ using Orca.Results.Text;
 namespace Orca.Analysis.Comparing;
 
 /// <summary>The endpoints that a baseline lacks: it answers all their requests with 404 or 405, and the new build doesn't.</summary>
+/// <remarks>A baseline with a fallback page answers them with 200, so they aren't recognized.</remarks>
 internal sealed class NewEndpoints
 {
     private readonly ILookup<string, string> _byScenario;
