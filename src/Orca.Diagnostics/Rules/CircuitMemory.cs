@@ -6,7 +6,10 @@ using Orca.Results.Text;
 namespace Orca.Diagnostics.Rules;
 
 /// <summary>Works out the memory of a circuit: the heap after collections under load, less the heap after the circuits closed.</summary>
-/// <remarks>The heap before the load would be a worse base, because it lacks all that the first users make a service cache.</remarks>
+/// <remarks>
+/// The heap before the load would be a worse base, because it lacks all that the first users make a service cache.
+/// The result leaves out native memory, such as that of compression, and what closed circuits leak.
+/// </remarks>
 internal static class CircuitMemory
 {
     private const double FewestCircuits = 10, LeastShareOfMost = 0.25, SteadyShare = 0.8, LeastBytes = 4 << 20;
