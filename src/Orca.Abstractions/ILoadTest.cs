@@ -1,6 +1,6 @@
 namespace Orca;
 
-/// <summary>A load test: what a simulated user does repeatedly.</summary>
+/// <summary>A load test as a class, which says what a virtual user does repeatedly. Only <see cref="RunAsync"/> is required.</summary>
 /// <remarks>
 /// Each drone creates one instance per scenario, by constructor injection. All users of the scenario share its fields and call its
 /// members from many threads. Keep the state of one user in <see cref="VirtualUser.State"/>, or use <see cref="LoadTest{TState}"/>.

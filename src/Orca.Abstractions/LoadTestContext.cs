@@ -4,7 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Orca;
 
-/// <summary>The run, the scenario, and the drone of a test. Thread-safe.</summary>
+/// <summary>
+/// The run, the scenario, and the drone of a test, which is <c>user.Context</c>. All users of a scenario on one drone share it.
+/// Thread-safe.
+/// </summary>
 public abstract class LoadTestContext
 {
     /// <summary>Gets the run ID.</summary>
@@ -35,7 +38,11 @@ public abstract class LoadTestContext
     public abstract TimeProvider Clock { get; }
 
     /// <summary>Gets a client for setups and teardowns, with the plan's target, trust, proxy, and login. Nothing measures it.</summary>
-    /// <remarks>It has its own cookies, and the account of the first user. Do not dispose it.</remarks>
+    /// <remarks>
+    /// It has its own cookies, which it keeps for the teardown, and the headers, handlers, and account of the first user. To send a
+    /// request without the token, give it an empty <c>Authorization</c> header. The methods of <see cref="ISwarmSetup"/> don't get what
+    /// <see cref="ILoadTest.SetUpAsync"/> adds, such as <see cref="UseToken"/>. Do not dispose it.
+    /// </remarks>
     public abstract HttpClient Http { get; }
 
     /// <summary>Gets a handler for a client that all users share, such as that of an SDK. Disposing it does nothing.</summary>
@@ -48,12 +55,19 @@ public abstract class LoadTestContext
     /// <summary>Gets the handler behind <see cref="Http"/>.</summary>
     protected abstract HttpMessageHandler UnmeasuredHandler { get; }
 
-    /// <summary>Gives the users of all scenarios and drones a value, which they get from <see cref="FromSetUp{T}"/>.</summary>
+    /// <summary>
+    /// Gives the users of all scenarios and drones a value, which they get from <see cref="FromSetUp{T}"/>. Reports and logs mask a
+    /// shared text. Inside any other value, they mask only up to 100 texts: those named like credentials, such as <c>Token</c>, and those
+    /// in a tuple that could be tokens.
+    /// </summary>
     /// <typeparam name="T">A type that can be written as JSON and read again, such as a record or an array.</typeparam>
     /// <param name="name">The value's name: up to 80 letters, digits, <c>-</c>, <c>_</c>, and <c>.</c>. Case doesn't matter.</param>
     /// <param name="value">The value. All together can have 1,000,000 characters as JSON. On a swarm, they cross Redis.</param>
     /// <remarks>Call it in <see cref="ISwarmSetup.SetUpSwarmAsync"/>.</remarks>
-    /// <exception cref="ArgumentException">The name isn't valid, or the value is too large or can't be serialized.</exception>
+    /// <exception cref="ArgumentException">
+    /// The name isn't valid, or the value is too large, can't be serialized, or would lose a private or internal member that has no
+    /// <c>[JsonIgnore]</c>.
+    /// </exception>
     public abstract void Share<T>(string name, T value);
 
     /// <summary>Returns a text that the setup has shared, the same on every drone.</summary>
@@ -62,7 +76,7 @@ public abstract class LoadTestContext
     public string FromSetUp(string name) => FromSetUp<string>(name);
 
     /// <summary>Returns a value that the setup has shared. The users of a scenario get the same object, so don't change it.</summary>
-    /// <typeparam name="T">The type that was shared.</typeparam>
+    /// <typeparam name="T">The type that was shared, or one with at least one of its members.</typeparam>
     /// <param name="name">The value's name. Case doesn't matter.</param>
     /// <exception cref="InvalidOperationException">The run has no such value, or it has another type.</exception>
     public abstract T FromSetUp<T>(string name);
@@ -87,7 +101,10 @@ public abstract class LoadTestContext
     /// <remarks>Call it in <see cref="ILoadTest.SetUpAsync"/>.</remarks>
     public abstract void AddHttpHandler(Func<VirtualUser, DelegatingHandler> create);
 
-    /// <summary>Gives all requests to the target one bearer token, which Orca gets before the load, and renews in the background.</summary>
+    /// <summary>
+    /// Gives all requests to the target a bearer token, one for each drone. Orca gets it before the load, and renews it in the
+    /// background.
+    /// </summary>
     /// <param name="getToken">
     /// Returns a token and how long it is valid, or null for the lifetime of a JWT. It gets a user whose requests aren't measured.
     /// </param>

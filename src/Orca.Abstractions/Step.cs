@@ -1,6 +1,7 @@
 namespace Orca;
 
 /// <summary>A running step: a named, timed part of an iteration. Don't use it after the step's action has ended.</summary>
+/// <remarks>The action of <c>StepAsync</c> can take it as a parameter: <c>user.StepAsync("pay", (step, ct) =&gt; …)</c>.</remarks>
 public abstract class Step
 {
     /// <summary>Gets the step's name.</summary>

@@ -14,7 +14,10 @@ public abstract class VirtualUser
     public abstract long Id { get; }
 
     /// <summary>Gets the user's number, from 0, unique across all scenarios and drones. Use it to give each user an account.</summary>
-    /// <remarks>The planned users of closed load come first, without gaps. Those of a rate, and those added by hand, follow.</remarks>
+    /// <remarks>
+    /// The planned users of closed load come first, without gaps, in the order of the scenarios that run. Those of a rate, and those
+    /// added by hand, follow with gaps.
+    /// </remarks>
     public virtual long IdInRun => Id;
 
     /// <summary>
@@ -86,7 +89,9 @@ public abstract class VirtualUser
     /// </param>
     public abstract void Expect(params string[] statuses);
 
-    /// <summary>Sets the account with which this user logs in from now on, by the scheme in the plan's <c>http.auth</c>.</summary>
+    /// <summary>
+    /// Sets the account with which this user logs in from now on, by the scheme of <c>--auth</c> or the plan's <c>http.auth</c>.
+    /// </summary>
     /// <param name="name">The account's name, such as <c>ada</c>, <c>CORP\ada</c>, or <c>ada@CORP.EXAMPLE</c>.</param>
     /// <param name="password">Its password.</param>
     /// <remarks>A change keeps the user's cookies. Except with OAuth 2, it closes its connections.</remarks>
@@ -107,7 +112,10 @@ public abstract class VirtualUser
     /// <param name="endpoint">A fixed text, such as <c>GET /users/{name}</c>.</param>
     public abstract void NameNextRequest(string endpoint);
 
-    /// <summary>Runs and times an action as a step. If it throws, the step fails, with the exception's type as the error kind, and the exception is rethrown.</summary>
+    /// <summary>
+    /// Runs and times an action as a step. If it throws, the step fails, with the exception's type as the error kind, and the exception
+    /// is rethrown. A failed request fails the step and the iteration too.
+    /// </summary>
     /// <param name="name">The step's name.</param>
     /// <param name="action">The action.</param>
     public abstract ValueTask StepAsync(string name, Func<CancellationToken, ValueTask> action);
@@ -146,7 +154,10 @@ public abstract class VirtualUser
         return StepAsync(name, new Polling(isDone, every, timeout, Context.Clock).RunAsync);
     }
 
-    /// <summary>Counts whether a condition holds. A false check doesn't fail the iteration.</summary>
+    /// <summary>
+    /// Counts whether a condition holds. A false check doesn't fail the iteration, but a threshold such as <c>checks &gt; 99%</c> can
+    /// fail the run.
+    /// </summary>
     /// <param name="name">The check's name.</param>
     /// <param name="passed">Whether the condition holds.</param>
     /// <returns><paramref name="passed"/>.</returns>
@@ -158,7 +169,10 @@ public abstract class VirtualUser
     public abstract void Fail(string kind, string? message = null);
 
     /// <summary>Stops the user after this iteration, and starts it again before its next one. Call it when a connection or session is lost.</summary>
-    /// <remarks>The user keeps its ID. Its state is disposed, and <see cref="Http"/> is a new client without cookies. A call outside an iteration does nothing.</remarks>
+    /// <remarks>
+    /// The user keeps its ID, and runs its start code, such as a login, again. Its state is disposed, and <see cref="Http"/> is a new
+    /// client without cookies. A call outside an iteration does nothing.
+    /// </remarks>
     public abstract void Restart();
 
     /// <summary>Adds to a custom counter. The report shows the sum over the swarm.</summary>
@@ -199,6 +213,9 @@ public abstract class VirtualUser
     public abstract ValueTask ThinkAsync(TimeSpan min, TimeSpan max);
 
     /// <summary>Waits until a period has passed since the start of the iteration. Returns immediately if it has already passed.</summary>
+    /// <remarks>
+    /// Unlike a scenario's <c>pace</c>, this wait is think time, and an iteration that throws before this call doesn't wait.
+    /// </remarks>
     /// <param name="period">The period.</param>
     public abstract ValueTask PaceAsync(TimeSpan period);
 
@@ -238,7 +255,8 @@ public abstract class VirtualUser
     }
 
     /// <summary>
-    /// Returns a short text to put into a message. Its receivers pass it to <see cref="Received"/>, also on other drones.
+    /// Returns a short text with the time and the sender, to put into a message. Its receivers pass it to <see cref="Received"/>, also on
+    /// other drones.
     /// </summary>
     /// <param name="channel">The name in <c>delivery.chat.p99</c>: at most 40 ASCII letters, digits, hyphens, and underscores.</param>
     public abstract string Stamp(string channel);

@@ -73,6 +73,7 @@ public interface IOrcaRunner
     /// <param name="scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>
     /// <param name="load">The load, such as <c>800/s</c>, <c>200 users</c>, <c>pause</c>, or <c>planned</c>.</param>
     /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    /// <returns>The change, or why the load can't be changed. If Redis is unavailable, the problem is temporary.</returns>
     /// <exception cref="UnauthorizedAccessException">A rule of <c>Authorize</c> refuses the user.</exception>
     Task<Outcome<LoadChange>> ChangeLoadAsync(
         string id, ClaimsPrincipal user, string scenario, string load, CancellationToken cancellationToken = default) =>
@@ -118,7 +119,10 @@ public sealed class OrcaStartException : Exception
     /// <summary>Gets the causes, each with what to do.</summary>
     public ImmutableArray<Problem> Problems { get; }
 
-    /// <summary>Gets whether a retry can succeed, because the runner is full, Redis is unavailable, or the host is stopping.</summary>
+    /// <summary>
+    /// Gets whether a retry can succeed, because the host already leads <see cref="OrcaOptions.MaxRuns"/> runs, Redis is unavailable, or
+    /// the host is stopping.
+    /// </summary>
     public bool IsTransient { get; init; }
 
     /// <summary>Gets whether a rule of <c>Authorize</c> has refused the user.</summary>

@@ -4,9 +4,12 @@ using Orca.Results.Text;
 
 namespace Orca;
 
-/// <summary>The result of a load test.</summary>
+/// <summary>The result of a load test, which <c>RunAsync</c> returns.</summary>
 /// <param name="ExitCode">The exit code for the process, see <see cref="Orca.ExitCode"/>.</param>
-/// <param name="Report">The report, or <see langword="null"/> if the run didn't start, or was a series of runs.</param>
+/// <param name="Report">
+/// The report, as in <c>report.json</c>. It's <see langword="null"/> if the run didn't start, or if the test called <c>Against</c>,
+/// <c>Find</c>, or <c>FindLeaks</c>, which make several runs.
+/// </param>
 /// <param name="Problems">What prevented the run, or failed besides the load. Empty if nothing did.</param>
 public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableArray<Problem> Problems)
 {
@@ -57,7 +60,7 @@ public sealed record LoadTestResult(int ExitCode, RunReport? Report, ImmutableAr
         }
     }
 
-    /// <summary>Throws if the load test didn't pass. The message says why.</summary>
+    /// <summary>Throws if the load test didn't pass, which fails a test in xunit, NUnit, or MSTest. The message says why.</summary>
     /// <returns>This result.</returns>
     /// <exception cref="LoadTestFailedException">The load test didn't pass.</exception>
     public LoadTestResult EnsurePassed() => ExitCode == Orca.ExitCode.Passed

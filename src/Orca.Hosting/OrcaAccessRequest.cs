@@ -4,7 +4,7 @@ using Orca.Plans;
 
 namespace Orca.Hosting;
 
-/// <summary>What a rule of <c>Authorize</c> decides on.</summary>
+/// <summary>Tells a rule of <c>Authorize</c> who wants to do what with which run.</summary>
 /// <param name="User">Who asks. Without a user, it's an unauthenticated one who has no roles.</param>
 /// <param name="Action">What the user wants to do.</param>
 /// <param name="Plan">

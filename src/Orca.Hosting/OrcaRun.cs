@@ -6,7 +6,7 @@ using Orca.Swarm;
 
 namespace Orca.Hosting;
 
-/// <summary>A run. Use it to wait for the end of the run, to change its load, or to stop it. Safe for use from any thread.</summary>
+/// <summary>A run that you can wait for, change, or stop. Safe for use from any thread.</summary>
 /// <remarks>Its methods act as the host. To ask the rules of <c>Authorize</c>, call those of <see cref="IOrcaRunner"/>.</remarks>
 public sealed class OrcaRun
 {
@@ -114,6 +114,7 @@ public sealed class OrcaRun
     /// <summary>Stops the load. The run ends as <see cref="Verdict.Aborted"/>, with a report of the load until that time. Only the first reason counts.</summary>
     /// <param name="reason">Who stops the run, and why. Shown in the report.</param>
     /// <remarks>
+    /// Running iterations can finish within the plan's grace period.
     /// While Redis is unavailable, Orca repeats the stop for as long as this host runs.
     /// To learn whether Redis has it, call <see cref="IOrcaRunner.StopAsync"/>.
     /// </remarks>
@@ -127,6 +128,7 @@ public sealed class OrcaRun
     /// <param name="scenario">The scenario's name.</param>
     /// <param name="perSecond">The iterations per second of the whole swarm. 0 pauses the scenario.</param>
     /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    /// <returns>The change, or the problems that prevent it.</returns>
     public Task<Outcome<LoadChange>> ChangeRateAsync(string scenario, decimal perSecond, CancellationToken cancellationToken = default) =>
         ChangeLoadAsync(scenario, $"{ValueText.Format(perSecond)}/s", ByHost, cancellationToken);
 
@@ -134,12 +136,14 @@ public sealed class OrcaRun
     /// <param name="scenario">The scenario's name.</param>
     /// <param name="users">The users of the whole swarm. 0 pauses the scenario.</param>
     /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    /// <returns>The change, or the problems that prevent it.</returns>
     public Task<Outcome<LoadChange>> ChangeUsersAsync(string scenario, int users, CancellationToken cancellationToken = default) =>
         ChangeLoadAsync(scenario, $"{users} users", ByHost, cancellationToken);
 
     /// <summary>Returns a scenario to the load of its plan, on all drones a few seconds from now.</summary>
     /// <param name="scenario">The scenario's name, or <c>swarm</c> for all scenarios.</param>
     /// <param name="cancellationToken">Cancels waiting for the leader. The change can still apply.</param>
+    /// <returns>The change, or the problems that prevent it.</returns>
     public Task<Outcome<LoadChange>> RestoreLoadAsync(string scenario, CancellationToken cancellationToken = default) =>
         ChangeLoadAsync(scenario, ManualLoad.Planned, ByHost, cancellationToken);
 

@@ -6,8 +6,8 @@ using Orca.Plans;
 
 namespace Orca.Hosting;
 
-/// <summary>What <see cref="IOrcaRunner"/> should run. The values override those of the plan.</summary>
-/// <param name="Package">The ID of the test package.</param>
+/// <summary>Names the package that <see cref="IOrcaRunner"/> should run, and the values that override its plan.</summary>
+/// <param name="Package">The ID of the test package, in a feed of <c>nuget.config</c> or of <see cref="OrcaOptions.Feeds"/>.</param>
 public sealed record OrcaRunRequest(string Package)
 {
     private const string LayerName = "request";
@@ -20,6 +20,7 @@ public sealed record OrcaRunRequest(string Package)
     public Uri? Target { get; init; }
 
     /// <summary>Gets how many drones the run needs. Default: the plan's number.</summary>
+    /// <remarks>Without Redis, it can't exceed <see cref="OrcaOptions.Drones"/>.</remarks>
     public int? Quorum { get; init; }
 
     /// <summary>Gets parameters for the tests, in addition to the plan's. Default: none.</summary>
@@ -35,13 +36,15 @@ public sealed record OrcaRunRequest(string Package)
     /// <remarks>Separate several with commas, as in <c>staging,soak</c>. Later ones win.</remarks>
     public string? Environment { get; init; }
 
-    /// <summary>Gets a plan to use instead of the package's <c>orca.json</c>. Default: none.</summary>
+    /// <summary>Gets a plan that replaces the package's <c>orca.json</c>, including its thresholds and secrets. Default: none.</summary>
+    /// <remarks>You can't combine it with <see cref="Environment"/>.</remarks>
     public RunPlan? Plan { get; init; }
 
     /// <summary>Gets the only scenarios to run, with their thresholds. Default: none, so all run.</summary>
     public IList<string> Scenarios { get; init; } = [];
 
     /// <summary>Gets the stages that replace the load of each scenario that runs. Default: none, so each keeps its load.</summary>
+    /// <remarks>The package's thresholds stay, except those on the replaced stages.</remarks>
     public IList<LoadStage> Load { get; init; } = [];
 
     /// <summary>Gets settings of the plan by path, as for <c>--set</c>: <c>warmUp</c> → <c>10s</c>. Default: none.</summary>

@@ -17,7 +17,10 @@ public sealed partial class LoadTest
     public LoadTest Diagnose(params string[] processes) => Watch(processes, options =>
         (options.Diagnose, options.DiagnosesNamed) = (options.Diagnose || processes is [], true));
 
-    /// <summary>Counts the target's work for each request, for thresholds such as <c>target.queries &lt;= 3</c>.</summary>
+    /// <summary>
+    /// Counts the target's queries, calls, exceptions, and allocations for each request, for thresholds such as
+    /// <c>target.queries &lt;= 3</c>.
+    /// </summary>
     /// <param name="processes">The same as for <see cref="Diagnose"/>.</param>
     public LoadTest CountWork(params string[] processes) => Watch(processes, options => options.CountWork = true);
 

@@ -26,7 +26,10 @@ using Orca.Swarm;
 
 namespace Orca;
 
-/// <summary>A load test written in code: target, scenarios, and thresholds. It runs in this process, or on a swarm if <c>orca run</c> starts the program.</summary>
+/// <summary>
+/// A load test written in code, with its target, scenarios, and thresholds. It runs in this process, or on a swarm if <c>orca run</c>
+/// starts the program.
+/// </summary>
 public sealed partial class LoadTest
 {
     private readonly string _name;
@@ -92,7 +95,7 @@ public sealed partial class LoadTest
             + "If the whole program is the load test, use LoadTest.Create(args), which can end the process.")
         : new(name, null);
 
-    /// <summary>Sets the address of the system under load.</summary>
+    /// <summary>Sets the address of the system under load. <c>--target</c> overrides it.</summary>
     /// <param name="url">An absolute URL.</param>
     public LoadTest Target(string url)
     {
@@ -100,7 +103,10 @@ public sealed partial class LoadTest
         return this;
     }
 
-    /// <summary>Declares a parameter that <c>--name value</c> sets, or <c>--name</c> alone for a switch. Tests also find it in their configuration.</summary>
+    /// <summary>
+    /// Declares a parameter that <c>--name value</c> sets, or <c>--name</c> alone for a switch. Tests also find it in their
+    /// configuration. All drones get the same value.
+    /// </summary>
     /// <typeparam name="T">The parameter's type.</typeparam>
     /// <param name="name">The parameter's name.</param>
     /// <param name="defaultValue">The default value.</param>
@@ -268,7 +274,7 @@ public sealed partial class LoadTest
         return this;
     }
 
-    /// <summary>Adds a threshold.</summary>
+    /// <summary>Adds a threshold: a condition that the run must meet to pass.</summary>
     /// <param name="expect">The condition, such as <c>browse p99 &lt; 250ms</c>.</param>
     public LoadTest Threshold(string expect)
     {
@@ -276,7 +282,10 @@ public sealed partial class LoadTest
         return this;
     }
 
-    /// <summary>Makes requests to the target carry a sampled <c>traceparent</c> header: up to 50 a second in the swarm.</summary>
+    /// <summary>
+    /// Makes requests to the target carry a sampled <c>traceparent</c> header: up to 50 a second in the swarm. The report links the slow
+    /// ones to your trace viewer.
+    /// </summary>
     /// <param name="link">The address of a trace in your viewer, such as <c>https://jaeger.example/trace/{id}</c>. Default: none.</param>
     public LoadTest Traces(string? link = null) => Plan(plan => plan.Traces(link));
 

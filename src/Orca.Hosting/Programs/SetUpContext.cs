@@ -7,7 +7,8 @@ using Orca.Plans;
 namespace Orca;
 
 /// <summary>
-/// What the <c>SetUp</c> of a <see cref="LoadTest"/> knows of its run, and how it passes values to the users. Thread-safe.
+/// Gives the <c>SetUp</c> and <c>TearDown</c> of a <see cref="LoadTest"/> the target and an HTTP client, and passes values to the users.
+/// Thread-safe.
 /// </summary>
 public sealed class SetUpContext
 {
@@ -28,7 +29,11 @@ public sealed class SetUpContext
     /// <summary>Gets the plan's parameters. A secret is missing unless the environment or the user secrets here have it.</summary>
     public IConfiguration Parameters { get; }
 
-    /// <inheritdoc cref="LoadTestContext.Http"/>
+    /// <inheritdoc cref="LoadTestContext.Http" path="/summary"/>
+    /// <remarks>
+    /// It has its own cookies, which it keeps for the teardown, and the headers, handlers, and account of the first scenario's first
+    /// user. To send a request without the token, give it an empty <c>Authorization</c> header. Do not dispose it.
+    /// </remarks>
     public HttpClient Http => LazyInitializer.EnsureInitialized(ref _client, () => new(DescribeRun(), Plan.Scenarios[0])).Http;
 
     /// <summary>Gets the program's handlers, transport, and function for tokens, or null.</summary>

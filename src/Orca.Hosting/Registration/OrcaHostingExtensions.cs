@@ -15,7 +15,7 @@ using Orca.Swarm.Redis;
 
 namespace Orca.Hosting;
 
-/// <summary>Adds Orca to a generic host.</summary>
+/// <summary>Adds Orca to a generic host, with methods such as <c>AddOrcaRunner</c> and <c>AddOrcaDrone</c>.</summary>
 /// <remarks>
 /// Calling a method twice changes nothing but the options. Clock, sinks, health checks, and connection are services that a host can
 /// replace. The meter and the activity source are named <c>Orca</c>. Health checks: <c>orca-ready</c> (tag <c>ready</c>), <c>orca-live</c> (tag <c>live</c>).
@@ -23,6 +23,7 @@ namespace Orca.Hosting;
 public static class OrcaHostingExtensions
 {
     /// <summary>Adds a leader: the host runs one plan on the drones of its swarm, then stops with the run's exit code.</summary>
+    /// <remarks>It needs <c>UseRedis</c>, or <c>UseInMemory</c> and drones in the same host.</remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Options that override the configuration section <c>Orca</c>; validated when the host starts.</param>
     /// <returns>A builder to choose the swarm's medium and to add sinks. The service <see cref="OrcaRun"/> is the run itself.</returns>
@@ -56,6 +57,7 @@ public static class OrcaHostingExtensions
     }
 
     /// <summary>Adds drones: the host takes part in the runs of its swarm, one after the other, until it is stopped.</summary>
+    /// <remarks>It needs <c>UseRedis</c>, or <c>UseInMemory</c> and a leader in the same host.</remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Options that override the configuration section <c>Orca</c>; validated when the host starts.</param>
     /// <returns>A builder to choose the swarm's medium.</returns>
@@ -71,7 +73,7 @@ public static class OrcaHostingExtensions
     /// <summary>Adds a watcher: during a diagnosis, it watches <see cref="OrcaOptions.WatchedProcesses"/> for the leader.</summary>
     /// <param name="builder">The host's builder. The host needs the package Orca.Diagnostics, or a feed that has it.</param>
     /// <param name="configure">Options that override the configuration section <c>Orca</c>; validated when the host starts.</param>
-    /// <returns>A builder on which to call <c>UseRedis</c>.</returns>
+    /// <returns>A builder on which to call <c>UseRedis</c>. Without that, the watcher doesn't start.</returns>
     public static OrcaBuilder AddOrcaWatcher(this IHostApplicationBuilder builder, Action<OrcaOptions>? configure = null)
     {
         var services = AddChecks(AddServices(builder, configure));

@@ -8,7 +8,7 @@ using StackExchange.Redis;
 
 namespace Orca.Hosting;
 
-/// <summary>Chooses how a swarm's leader and drones communicate. The last choice counts.</summary>
+/// <summary>Connects a leader and its drones, with <c>UseRedis</c> or <c>UseInMemory</c>. The last choice counts.</summary>
 public static class OrcaMediumExtensions
 {
     /// <summary>Connects the swarm over Redis.</summary>

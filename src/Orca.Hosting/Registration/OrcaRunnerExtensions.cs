@@ -4,7 +4,7 @@ using Orca.Hosting.Leaders;
 
 namespace Orca.Hosting;
 
-/// <summary>Configures the runner of a host, which its dashboard uses too.</summary>
+/// <summary>Adds access rules and health checks to the runner of a host, which its dashboard uses too.</summary>
 public static class OrcaRunnerExtensions
 {
     /// <summary>Adds a rule that decides who may start, change, and stop which run. All rules must agree.</summary>
