@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Orca.TestKit;
 
-/// <summary>A page of <c>docs/reference</c> whose marked parts come from the code. The text between them is written by hand.</summary>
+/// <summary>A page of the manual whose marked parts come from the code. The text between them is written by hand.</summary>
+/// <remarks>A page is named by its path in <c>docs</c>, such as <c>reference/plan</c>.</remarks>
 public static partial class GeneratedPage
 {
     private const string UpdateVariable = "ORCA_UPDATE_DOCS";
@@ -31,7 +32,7 @@ public static partial class GeneratedPage
         var project = $"tests/{AppDomain.CurrentDomain.FriendlyName}";
         Assert.True(
             current == committed,
-            $"docs/reference/{page}.md differs from the code. To update it, run:\n"
+            $"docs/{page}.md differs from the code. To update it, run:\n"
             + $"{UpdateVariable}=1 dotnet test --project {project} --filter-namespace Orca.Tests.Reference");
     }
 
@@ -41,11 +42,14 @@ public static partial class GeneratedPage
     /// <summary>Turns plain text into Markdown. Options, addresses, and words that Markdown would misread become code.</summary>
     public static string FromText(string text) => CodeWord().Replace(text, word => $"`{word.Value.Trim('\'')}`");
 
-    /// <summary>Splits a description into its meaning, and the default with which it ends.</summary>
-    public static string[] SplitDefault(string text) =>
-        text.Split(" Default: ") is [var meaning, var value] ? [meaning, value.TrimEnd('.')] : [text, ""];
+    /// <summary>Returns the part of a description that the manual shows. Editors and <c>--help</c> show the rest.</summary>
+    public static string FirstSentence(string text) => text.Split(". ")[0].TrimEnd('.') + ".";
 
-    private static string PathOf(string page) => Repository.PathOf("docs", "reference", $"{page}.md");
+    /// <summary>Returns the first sentence of a description, and the default with which the description ends.</summary>
+    public static string[] Summarize(string text) =>
+        [FirstSentence(text), text.Split(" Default: ") is [_, var value] ? value.TrimEnd('.') : ""];
+
+    private static string PathOf(string page) => Repository.PathOf("docs", $"{page}.md");
 
     private static string Row(string[] cells) => $"| {string.Join(" | ", cells.Select(cell => cell.Replace("|", "\\|")))} |";
 

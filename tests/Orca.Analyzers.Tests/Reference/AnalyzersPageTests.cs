@@ -13,9 +13,9 @@ public sealed class AnalyzersPageTests
         var rules = typeof(LoadTestAnalyzer).Assembly.GetTypes().Where(type => type.IsDefined(typeof(DiagnosticAnalyzerAttribute), false))
             .SelectMany(type => ((DiagnosticAnalyzer)Activator.CreateInstance(type)!).SupportedDiagnostics)
             .OrderBy(rule => rule.Id, StringComparer.Ordinal).ToList();
-        var sections = rules.Select(rule => $"## {rule.Id}\n\n**{rule.Title}.** {rule.Description}");
+        var rows = rules.Select(rule => new[] { $"`{rule.Id}`", $"{rule.Title}.", GeneratedPage.FirstSentence($"{rule.Description}") });
 
         Assert.All(rules, rule => Assert.True(rule is { IsEnabledByDefault: true, DefaultSeverity: DiagnosticSeverity.Warning }, rule.Id));
-        GeneratedPage.Check("analyzers", ("Rules", string.Join("\n\n", sections)));
+        GeneratedPage.Check("reference/analyzers", ("Rules", GeneratedPage.Table(["Rule", "Problem", "What to do"], rows)));
     }
 }

@@ -15,7 +15,7 @@ public sealed class ManualSiteTests(Chromium chromium) : IClassFixture<Chromium>
     public ValueTask DisposeAsync() => _server?.DisposeAsync() ?? default;
 
     [Theory]
-    [InlineData("--rate", "reference/commands.html")]
+    [InlineData("--rate", "guide/load.html")]
     [InlineData("http.assets", "reference/plan.html")]
     [InlineData("Log In", "guide/forms.html")]
     [InlineData("\"think time\" users", "guide/write-a-test.html")]

@@ -11,7 +11,7 @@ public sealed class ConfigurationPageTests
 {
     [Fact]
     public void Keys_OfTheOptionsTypes_AreOnThePage() => Check(
-        "configuration",
+        "reference/configuration",
         List<OrcaOptions>(OrcaOptions.Section),
         List<RedisOptions>(RedisOptions.Section),
         List<DashboardOptions>(DashboardOptions.Section),
@@ -23,7 +23,7 @@ public sealed class ConfigurationPageTests
     {
         var rows = typeof(ExitCode).GetFields().Select(code => new[] { $"{code.GetRawConstantValue()}", XmlComments.Summary(code) });
 
-        Check("exit-codes", (nameof(ExitCode), Table(["Exit code", "Meaning"], rows)));
+        Check("guide/verdicts", (nameof(ExitCode), Table(["Exit code", "Meaning"], rows)));
     }
 
     private static (string, string) List<TOptions>(string section) => (
@@ -32,9 +32,9 @@ public sealed class ConfigurationPageTests
 
     private static string[] Describe(string section, PropertyInfo key)
     {
-        var (type, cells) = (Nullable.GetUnderlyingType(key.PropertyType) ?? key.PropertyType, SplitDefault(XmlComments.Summary(key)));
+        var (type, cells) = (Nullable.GetUnderlyingType(key.PropertyType) ?? key.PropertyType, Summarize(XmlComments.Summary(key)));
         var values = type.GetFields().Where(field => type.IsEnum && field.IsLiteral)
-            .Select(value => $"<br>`{value.Name}`: {XmlComments.Summary(value)}");
+            .Select(value => $"<br>`{value.Name}`: {FirstSentence(XmlComments.Summary(value))}");
         var item = type.GenericTypeArguments.Length switch { 1 => ":<n>", 2 => ":<name>", _ => "" };
         return [$"`{section}:{key.Name}{item}`", cells[0] + string.Concat(values), cells[1] == "no" ? "`false`" : cells[1]];
     }

@@ -6,23 +6,25 @@ namespace Orca.Tests.Reference;
 /// <summary>The codes come from the sources. The meaning beside each is written on the page, and is kept.</summary>
 public sealed partial class FindingsPageTests
 {
+    private const string Page = "reference/findings";
+
     [Fact]
     public void Codes_OfFindingsAndEvents_AreOnThePageWithAMeaning()
     {
         GeneratedPage.Check(
-            "findings",
+            Page,
             List("findings", Declared(FindingLine(), "Results/Findings")),
             List("events", Declared(EventLine(), "Runs", "Results/Reporting", "Results/Findings/IsolationWarning.cs")));
 
         Faults.None(
-            from row in GeneratedPage.Read("findings").Split('\n')
+            from row in GeneratedPage.Read(Page).Split('\n')
             where row.EndsWith("|  |", StringComparison.Ordinal)
-            select $"Write the meaning in docs/reference/findings.md: {row}");
+            select $"Write the meaning, in one sentence, in docs/{Page}.md: {row}");
     }
 
     private static (string, string) List(string part, string[] codes)
     {
-        var meanings = GeneratedPage.Read("findings").Split($"generated: {part}")[1].Split("<!--")[0].Split('\n')
+        var meanings = GeneratedPage.Read(Page).Split($"generated: {part}")[1].Split("<!--")[0].Split('\n')
             .Select(row => row.Split('|', StringSplitOptions.TrimEntries)).Where(cells => cells.Length > 2)
             .ToDictionary(cells => cells[1].Trim('`'), cells => cells[2]);
         var rows = codes.Distinct().Order(StringComparer.Ordinal)

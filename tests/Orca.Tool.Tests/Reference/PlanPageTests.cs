@@ -32,7 +32,7 @@ public sealed class PlanPageTests
         ];
         var limits = Table(["What", "At most"], sizes.Select(size => new[] { size.Name, Invariant($"{size.Most:N0}") }));
 
-        Check("plan", [("plan", List(Schema)), .. objects, (nameof(PlanLimits), limits)]);
+        Check("reference/plan", [("plan", List(Schema)), .. objects, (nameof(PlanLimits), limits)]);
     }
 
     // People look for a key as they write it after --set.
@@ -50,7 +50,7 @@ public sealed class PlanPageTests
         ["Key", "Meaning", "Default"],
         from key in parent["properties"]!.AsObject()
         where key.Value!["deprecated"] is null
-        let cells = SplitDefault(FromText($"{Find(key.Value!, "description")}"))
+        let cells = Summarize(FromText($"{Find(key.Value!, "description")}"))
         let isRequired = parent["required"]?.AsArray().GetValues<string>().Contains(key.Key) == true
         select new[] { $"`{path}{key.Key}`", cells[0] + DescribeValues(key.Value!), isRequired ? "required" : cells[1] });
 
@@ -66,8 +66,7 @@ public sealed class PlanPageTests
             return $" Example: `{(example is JsonArray list ? list.ToJsonString() : $"{example}")}`.";
         }
 
-        var (least, most) = ((decimal?)Find(key, "minimum"), (decimal?)Find(key, "maximum"));
-        return least < most ? Invariant($" From {least:#,0.###} to {most:N0}.") : "";
+        return "";
     }
 
     private static JsonNode? Find(JsonNode key, string keyword) =>

@@ -23,7 +23,7 @@ public sealed class StatisticsPageTests
         Assert.Empty(Enum.GetValues<StatisticKind>().Except(examples.Select(example => example.Statistic.Kind)));
         Assert.Empty(Enum.GetValues<StreamFigure>().Except(examples.Select(example => example.Statistic.Of).OfType<StreamFigure>()));
         Check(
-            "statistics",
+            "reference/statistics",
             (nameof(StatisticKind), List(examples.Where(example => example.Statistic.Of is null))),
             (nameof(StreamFigure), List(examples.Where(example => example.Statistic.Of is not null))));
     }

@@ -10,10 +10,12 @@ internal static partial class XmlComments
 {
     private static readonly ConcurrentDictionary<string, XDocument> Files = new();
 
-    /// <summary>Returns the summary of a field or a property as Markdown, without "Gets or sets".</summary>
+    /// <summary>Returns the summary of a type, a field, or a property as Markdown, without "Gets or sets".</summary>
     public static string Summary(MemberInfo member)
     {
-        var name = $"{(member is FieldInfo ? 'F' : 'P')}:{member.DeclaringType!.FullName}.{member.Name}";
+        var name = member is Type type
+            ? $"T:{type.FullName}"
+            : $"{(member is FieldInfo ? 'F' : 'P')}:{member.DeclaringType!.FullName}.{member.Name}";
         var summary = Files.GetOrAdd(Path.ChangeExtension(member.Module.Assembly.Location, "xml"), Load)
             .Descendants("member").FirstOrDefault(comment => comment.Attribute("name")?.Value == name)?.Element("summary");
         Assert.True(summary is not null, $"{name} needs a summary for the manual.");
