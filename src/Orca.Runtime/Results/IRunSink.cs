@@ -3,13 +3,17 @@ using Orca.Plans;
 
 namespace Orca.Results;
 
-/// <summary>Receives the results of a run. A host can add custom sinks. Orca calls a sink's methods in order, one at a time, and a slow sink doesn't slow down the run.</summary>
+/// <summary>Receives the results of a run. A host can add custom sinks, and a slow one doesn't slow down the load.</summary>
+/// <remarks>
+/// Orca calls a sink's methods in order, one at a time, except for <see cref="StoreAsync"/>. If <see cref="BeginAsync"/>,
+/// <see cref="IntervalAsync"/>, or <see cref="EventAsync"/> throws, Orca switches the sink off. It disposes the sink after the run.
+/// </remarks>
 public interface IRunSink
 {
     /// <summary>Gets the sink's name, which appears in messages about the sink.</summary>
     string Name { get; }
 
-    /// <summary>Checks before the run whether the sink is usable. If this returns a problem, the run doesn't start.</summary>
+    /// <summary>Checks whether the sink is usable. If this throws or returns a problem, the run doesn't start.</summary>
     /// <param name="ct">Canceled when the run is stopped.</param>
     ValueTask<Problem?> CheckAsync(CancellationToken ct) => new((Problem?)null);
 
@@ -30,6 +34,7 @@ public interface IRunSink
     ValueTask EventAsync(RunEvent happened, CancellationToken ct) => default;
 
     /// <summary>Stores the report, so that it survives if this process ends from here on. The run counts as completed only afterwards.</summary>
+    /// <remarks>It can overlap with a slow call for an interval or an event, and also reaches a sink that is switched off.</remarks>
     /// <param name="report">The complete report.</param>
     /// <param name="ct">The leader's token. Orca sets no timeout, so the run doesn't end until this returns.</param>
     /// <returns>The report, with the folder or a link to the results if the sink has one; or why it can't be stored.</returns>
