@@ -18,7 +18,7 @@ internal static class Rules
     public static readonly DiagnosticDescriptor ClientPerIteration = Rule(
         "ORCA002",
         "An iteration creates an HTTP client",
-        "'new {0}' in an iteration opens new connections each time, and its requests aren't measured. Use user.Http. To reconnect in each iteration, set http.connections to perIteration in the plan.",
+        "'new {0}' in an iteration opens new connections each time, so the ports can run out. Use user.Http. To reconnect in each iteration, set http.connections to perIteration in the plan.",
         "Use `user.Http` instead of a new `HttpClient` or handler. Otherwise, each iteration opens new connections until the ports "
         + "run out. To test new connections, set `http.connections` to `perIteration` in the plan.");
 
