@@ -7,7 +7,11 @@ namespace Orca.Tests.Tool;
 
 public sealed class CommandLineTests
 {
-    public static TheoryData<string> Commands => [.. OrcaCommand.Build().Subcommands.Select(command => command.Name)];
+    public static TheoryData<string> Commands =>
+    [
+        .. OrcaCommand.Build().Subcommands
+            .SelectMany(command => command.Subcommands.Select(inner => $"{command.Name} {inner.Name}").Prepend(command.Name)),
+    ];
 
     [Fact]
     public void Commands_OfTheTool_AreTheOnesPromised() =>
@@ -20,10 +24,11 @@ public sealed class CommandLineTests
     public void Help_OfEveryCommand_HasExamplesThatParse(string name)
     {
         var root = OrcaCommand.Build();
-        var command = root.Subcommands.Single(command => command.Name == name);
+        var words = name.Split(' ');
+        var command = words.Aggregate((Command)root, (parent, word) => parent.Subcommands.Single(inner => inner.Name == word));
         using var help = new StringWriter();
 
-        Assert.Equal(0, root.Parse([name, "--help"]).Invoke(new() { Output = help }));
+        Assert.Equal(0, root.Parse([.. words, "--help"]).Invoke(new() { Output = help }));
 
         var examples = Assert.IsType<ExampleCommand>(command, exactMatch: false).Examples;
         Assert.NotEmpty(examples);
