@@ -30,6 +30,7 @@ public static class DataFeed
     /// The rows are dealt to the drones by their share of the planned iterations. Each call takes the drone's next row, so two calls in
     /// one iteration take two rows. Which iteration gets which row depends on timing. A user that the plan dismisses and wants back gets
     /// the same rows in its start. If a drone is lost, no other drone uses its remaining rows, so provide spare rows.
+    /// The two builds of a comparison get different rows, whereas a circular feed gives both the same.
     /// </remarks>
     /// <typeparam name="T">The type of a row.</typeparam>
     /// <param name="rows">The rows of the whole swarm, at least one, the same and in the same order on every drone. They are copied.</param>

@@ -50,8 +50,9 @@ public sealed class DataFile(string path)
 
     /// <summary>Reads values separated by commas, semicolons, tabs, or bars: a header line with the column names, then one row per record.</summary>
     /// <remarks>
-    /// A field in double quotes may contain separators, line breaks, and doubled quotes. Spaces are part of a field. Empty rows are
-    /// skipped. Each record must have a field for each named column. For a file without a header, call <see cref="WithColumns"/> first.
+    /// A field in double quotes may contain separators, line breaks, and doubled quotes. Spaces around a value are trimmed only if the
+    /// column's name has them too. Empty rows are skipped. Each record must have a field for each named column. For a file without a
+    /// header, call <see cref="WithColumns"/> first. In a file with one column, write an empty value as <c>""</c>.
     /// </remarks>
     /// <param name="map">Converts a row to a value, for example <c>row => new Login(row["user"], row["password"])</c>.</param>
     /// <exception cref="DataFileException">The file is missing or malformed, or <paramref name="map"/> threw.</exception>
@@ -62,6 +63,7 @@ public sealed class DataFile(string path)
     }
 
     /// <summary>Reads JSON lines: one JSON value per line, or one array of them. Empty lines are skipped.</summary>
+    /// <remarks>To catch a misspelled key, it throws if no row fills a required constructor parameter, and a key is unused.</remarks>
     /// <param name="type">How to read a value, from a source-generated <c>JsonSerializerContext</c>. Default: by reflection, with names in camel case.</param>
     /// <exception cref="DataFileException">The file is missing or malformed.</exception>
     public IReadOnlyList<T> ReadJsonLines<T>(JsonTypeInfo<T>? type = null) =>

@@ -4,6 +4,7 @@ namespace Orca;
 /// <remarks>
 /// Each drone creates one instance per scenario, by constructor injection. All users of the scenario share its fields and call its
 /// members from many threads. Keep the state of one user in <see cref="VirtualUser.State"/>, or use <see cref="LoadTest{TState}"/>.
+/// Orca calls <see cref="ISwarmSetup.SetUpSwarmAsync"/> before these methods, and <see cref="ISwarmSetup.TearDownSwarmAsync"/> after them.
 /// </remarks>
 public interface ILoadTest
 {

@@ -8,7 +8,10 @@ public static class MeasuredHttpClients
 {
     /// <summary>Sends the requests of all clients through the <see cref="VirtualUser.HttpHandler"/> of the user that makes the call.</summary>
     /// <param name="services">The services, after a call of <c>AddHttpClient</c>.</param>
-    /// <remarks>Call it before the users start. Requests outside a user, as in a setup, use the client's primary handler and aren't measured.</remarks>
+    /// <remarks>
+    /// Call it before the users start. The clients keep their delegating handlers, and Orca's handler replaces the primary one.
+    /// Requests outside a user, as in a setup, use the client's primary handler and aren't measured.
+    /// </remarks>
     /// <exception cref="InvalidOperationException">The services have no <c>IHttpClientFactory</c>.</exception>
     public static IServiceCollection MeasureHttpClients(this IServiceCollection services)
     {

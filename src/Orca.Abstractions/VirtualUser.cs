@@ -56,7 +56,10 @@ public abstract class VirtualUser
     public abstract HttpClient Http { get; }
 
     /// <summary>Gets the handler that measures this user's requests, for a gRPC channel, SignalR, or another client.</summary>
-    /// <remarks>It has the cookies, connections, and timeout of <see cref="Http"/>. Disposing it does nothing.</remarks>
+    /// <remarks>
+    /// It has the cookies, connections, and timeout of <see cref="Http"/>, but not its <c>DefaultRequestHeaders</c>.
+    /// Disposing it does nothing.
+    /// </remarks>
     public abstract HttpMessageHandler HttpHandler { get; }
 
     /// <summary>
@@ -176,6 +179,7 @@ public abstract class VirtualUser
     public abstract void Restart();
 
     /// <summary>Adds to a custom counter. The report shows the sum over the swarm.</summary>
+    /// <remarks>A sum beyond the range of <see cref="long"/> wraps around.</remarks>
     /// <param name="metric">The counter's name.</param>
     /// <param name="amount">The amount to add.</param>
     public abstract void Count(string metric, long amount = 1);
@@ -246,6 +250,7 @@ public abstract class VirtualUser
     public virtual ValueTask ListenAsync(CancellationToken ct) => new(Task.Delay(Timeout.InfiniteTimeSpan, Context.Clock, ct));
 
     /// <summary>Listens with a client that polls: calls a function again and again, for as long as the user should receive.</summary>
+    /// <remarks>Until its token is canceled, an exception of the function fails the iteration.</remarks>
     /// <param name="poll">Waits for messages, and reports them. Its token is canceled 0.5 s after the listening has ended.</param>
     /// <param name="ct">The iteration's token.</param>
     public virtual ValueTask ListenAsync(Func<CancellationToken, ValueTask> poll, CancellationToken ct)

@@ -29,7 +29,9 @@ public sealed class DashboardOptions
     /// <summary>
     /// Gets or sets the folder whose <c>load.cs</c>, <c>.http</c>, and <c>.rest</c> files the dashboard offers to run. Default: none.
     /// </summary>
-    /// <remarks>Choosing a program builds it, and runs its code on this machine.</remarks>
+    /// <remarks>
+    /// Choosing a program builds it, and runs its code on this machine. In <c>orca dashboard</c>, the default is the current folder.
+    /// </remarks>
     public string? TestFolder { get; set; }
 
     /// <summary>Gets or sets the path or address of a link on each page back to your site, such as <c>/</c>. Default: none.</summary>

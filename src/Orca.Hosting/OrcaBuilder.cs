@@ -26,6 +26,7 @@ public sealed class OrcaLeaderBuilder : OrcaBuilder
 
     /// <summary>Adds a sink in addition to the console and the report's files. Adding the same type twice changes nothing.</summary>
     /// <typeparam name="TSink">The sink. Its constructor gets the host's services.</typeparam>
+    /// <remarks>In a runner, the constructor can take scoped services, such as a <c>DbContext</c>. They last as long as the run.</remarks>
     /// <returns>This builder.</returns>
     public OrcaLeaderBuilder AddSink<TSink>()
         where TSink : class, IRunSink

@@ -90,6 +90,10 @@ public sealed class OrcaOptions
     /// Gets or sets whether users of a runner or a dashboard can delete finished runs. The rules of <c>Authorize</c> then get that action.
     /// Default: no, except in <c>orca dashboard</c> on loopback without a token, Redis, or Elasticsearch.
     /// </summary>
+    /// <remarks>
+    /// A replica that is away removes its copy at its next start. For that, Redis keeps a deletion for 30 days, unless all replicas are
+    /// away for a day.
+    /// </remarks>
     public bool AllowDelete { get; set; }
 
     /// <summary>Gets or sets the folder for reports. Each run gets a subfolder. Default: <c>orca-reports</c>.</summary>

@@ -69,6 +69,7 @@ internal static partial class DateText
             return T.TryParse(text, invariant, out value!);
         }
 
+        // A time without a date gets today's date in UTC, so that all machines read the same value.
         value = default!;
         if (!DateTimeOffset.TryParse(text, invariant, DateTimeStyles.AssumeUniversal, out var time))
         {

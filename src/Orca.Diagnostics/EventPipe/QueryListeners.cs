@@ -5,7 +5,10 @@ using Orca.Diagnostics.Model;
 namespace Orca.Diagnostics.EventPipe;
 
 /// <summary>Makes spans from the events of EF Core and SqlClient, which have a DiagnosticListener instead. Not thread-safe.</summary>
-/// <remarks>Parameters and connection strings are never asked for, so they don't leave the process.</remarks>
+/// <remarks>
+/// Parameters and connection strings are never asked for, so they don't leave the process. With these two libraries, a commit's time
+/// counts as a query's. With Npgsql alone, it counts as an await of the calling method.
+/// </remarks>
 internal sealed class QueryListeners
 {
     public const string EntityFramework = "Microsoft.EntityFrameworkCore", SqlClient = "SqlClientDiagnosticListener";
@@ -18,6 +21,7 @@ internal sealed class QueryListeners
     private static readonly string[] SqlClients = ["Microsoft.Data.SqlClient", "System.Data.SqlClient"];
 
     // The runtime drops an event of more than 64 KB, and can't shorten a text. So each query also has an event with only its length.
+    // Other drivers have no such event, so the time of their longest queries counts as the service's own code.
     private static readonly string[] Texts = ["Text=Command.CommandText", "Length=Command.CommandText.Length"];
 
     private readonly Dictionary<string, Begun> _pending = [];

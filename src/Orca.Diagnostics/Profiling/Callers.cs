@@ -6,6 +6,7 @@ namespace Orca.Diagnostics.Profiling;
 /// <remarks>
 /// Spans have no stacks: a process has one filter for them, so a second session would disturb the first. Their times decide instead.
 /// A span either keeps its thread, whose samples show the caller, or an await begins and ends with it. Each span has one vote.
+/// A method that returns a library's task without awaiting it may be in no stack.
 /// </remarks>
 internal sealed class Callers
 {

@@ -8,7 +8,10 @@ using Orca.Swarm;
 namespace Orca.Hosting.Watchers;
 
 /// <summary>Asks Prometheus for the target metrics of one run: before it to check them, during it for charts, and after it.</summary>
-/// <remarks>A request to stop the run only ends the wait for the last scrape.</remarks>
+/// <remarks>
+/// Only the leader asks. The address and the login are the host's, so no plan can send the login elsewhere.
+/// A request to stop the run only ends the wait for the last scrape.
+/// </remarks>
 internal sealed class PrometheusSource(PrometheusOptions options, TimeProvider clock, CancellationToken stopping)
     : ITargetSource, IAsyncDisposable
 {
@@ -186,6 +189,7 @@ internal sealed class PrometheusSource(PrometheusOptions options, TimeProvider c
     }
 
     /// <summary>Waits until each target has been scraped after a time. Returns false if the server can't tell.</summary>
+    /// <remarks>The scrape after the load counts for <c>max</c> and <c>last</c>.</remarks>
     private async Task<bool> WaitForScrapeAsync(double end, CancellationToken ct)
     {
         var began = clock.GetTimestamp();

@@ -80,6 +80,7 @@ internal sealed class SharedValues(params ImmutableArray<SharedValue> values)
             var credentials = texts.Where(one => IsCredential(one.Name)).Select(one => new SharedSecret(one.Text, Label: null));
 
             // The names of a tuple's items exist only in the source, so any of them can be a token.
+            // The labels keep the steps with these texts apart, unless a threshold names them together, as in 'list ***'.
             var items = texts.Where(one => IsTupleItem(one.Name) && SecretMask.IsDistinctive(one.Text))
                 .Select((one, index) => new SharedSecret(one.Text, $"{name} {index + 1}"))
                 .OrderByDescending(secret => secret.Text.Length);

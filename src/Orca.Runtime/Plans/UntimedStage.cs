@@ -18,6 +18,7 @@ public sealed class UntimedStage<TStage>
     }
 
     /// <summary>Sets the duration of the stage.</summary>
+    /// <remarks>Always name the unit, because <c>For(5)</c> means five hours.</remarks>
     /// <param name="hours">Hours. Default: 0.</param>
     /// <param name="minutes">Minutes, added to the hours. Default: 0.</param>
     /// <param name="seconds">Seconds, added to the hours and minutes. Default: 0.</param>

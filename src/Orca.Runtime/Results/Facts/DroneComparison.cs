@@ -6,6 +6,7 @@ namespace Orca.Results.Facts;
 /// <summary>Finds the drones that have nearly all failures or slow times of a kind, while others do well in the same place.</summary>
 internal sealed class DroneComparison(RunOutcome run)
 {
+    // The share of the slow requests, or of one kind of failure, that the named drones must have.
     private const double NearlyAll = 0.9;
     private const int FewestTimes = 20;
 

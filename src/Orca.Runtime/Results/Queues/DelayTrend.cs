@@ -7,6 +7,8 @@ namespace Orca.Results.Queues;
 internal readonly record struct DelayTrend(double Count, double X, double Y, double XX, double XY, double YY)
 {
     private const int FewestMessages = 10;
+
+    // Seconds of delay for each second of sending, so the consumers lack 1% or 3%.
     private const double LeastSlope = 0.01, SteepSlope = 0.03;
     private const double LeastRise = 0.05;
 

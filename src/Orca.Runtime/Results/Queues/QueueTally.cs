@@ -4,6 +4,10 @@ using Orca.Measurement.Queues;
 namespace Orca.Results.Queues;
 
 /// <summary>What became of the messages of a queue. A missing one is lost if it was awaited for its whole wait, or else unknown.</summary>
+/// <remarks>
+/// A message is unknown if its iteration failed, no receiver listened yet, Orca stopped a receiver early, a drone was lost, or a spare
+/// ran a consuming service without joining.
+/// </remarks>
 internal sealed class QueueTally
 {
     private const long Endless = TimeSpan.TicksPerDay * TimeSpan.NanosecondsPerTick;

@@ -7,6 +7,7 @@ public sealed class RedisOptions
     public const string Section = "Orca:Redis";
 
     /// <summary>Gets the servers, each <c>host:port</c> or <c>host</c> (port 6379): one, or the nodes of one deployment. Default: none; at least one is needed.</summary>
+    /// <remarks>Orca resolves the host names again for each new connection.</remarks>
     public IList<string> Endpoints { get; } = [];
 
     /// <summary>Gets or sets the name of the ACL user. Default: the server's default user.</summary>
@@ -41,6 +42,7 @@ public sealed class RedisOptions
     public string Tenant { get; set; } = "";
 
     /// <summary>Gets or sets the time limit for connecting, 100 ms to 1 min. Default: 5 s.</summary>
+    /// <remarks>On the command line, the default is 4 s.</remarks>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Gets or sets the time limit for each Redis command, 100 ms to 1 min. Default: 3 s.</summary>
