@@ -26,10 +26,8 @@ using Orca.Swarm;
 
 namespace Orca;
 
-/// <summary>
-/// A load test written in code, with its target, scenarios, and thresholds. It runs in this process, or on a swarm if <c>orca run</c>
-/// starts the program.
-/// </summary>
+/// <summary>A load test written in code, with its target, scenarios, and thresholds.</summary>
+/// <remarks>It runs in this process, or on a swarm if <c>orca run</c> starts the program.</remarks>
 public sealed partial class LoadTest
 {
     private readonly string _name;
@@ -282,10 +280,8 @@ public sealed partial class LoadTest
         return this;
     }
 
-    /// <summary>
-    /// Makes requests to the target carry a sampled <c>traceparent</c> header: up to 50 a second in the swarm. The report links the slow
-    /// ones to your trace viewer.
-    /// </summary>
+    /// <summary>Makes requests to the target carry a sampled <c>traceparent</c> header: up to 50 a second in the swarm.</summary>
+    /// <remarks>The report links the slow ones to your trace viewer.</remarks>
     /// <param name="link">The address of a trace in your viewer, such as <c>https://jaeger.example/trace/{id}</c>. Default: none.</param>
     public LoadTest Traces(string? link = null) => Plan(plan => plan.Traces(link));
 
