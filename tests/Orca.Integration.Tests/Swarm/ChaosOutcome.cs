@@ -55,7 +55,7 @@ internal sealed record ChaosOutcome(ProcessSwarm Swarm, RunReport Report, IReadO
         return this;
     }
 
-    /// <summary>The row of the table in docs/reference/reliability.md.</summary>
+    /// <summary>Prints what the failure cost, as a row of a table.</summary>
     public void Tell(string what) => TestContext.Current.TestOutputHelper!.WriteLine(string.Create(
         CultureInfo.InvariantCulture,
         $"| {what} | {Swarm.Planned:N0} | {Requests:N0} | {Report.Totals.Started:N0} | {Swarm.Planned - Requests:N0} | {Gap} s |"));

@@ -5,7 +5,7 @@ using Orca.Tests.Runs;
 
 namespace Orca.Tests.Swarm;
 
-/// <summary>Everything that can happen to a swarm of processes while the load runs; the figures stand in docs/reference/reliability.md.</summary>
+/// <summary>Everything that can happen to a swarm of processes while the load runs; docs/reference/reliability.md says what each costs.</summary>
 [Collection(MachineAlone.Name)]
 [Trait("Duration", "Long")]
 public sealed class ChaosTests

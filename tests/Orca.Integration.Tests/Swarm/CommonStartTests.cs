@@ -6,7 +6,7 @@ using Orca.Tests.Runs;
 
 namespace Orca.Tests.Swarm;
 
-/// <summary>Processes whose wall clocks are minutes apart begin together, by the server's clock. The figures stand in docs/reference/reliability.md.</summary>
+/// <summary>Processes whose wall clocks are minutes apart begin together, by the server's clock.</summary>
 [Collection(MachineAlone.Name)]
 [Trait("Duration", "Long")]
 public sealed class CommonStartTests

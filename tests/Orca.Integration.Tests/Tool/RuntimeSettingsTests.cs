@@ -3,7 +3,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Tool;
 
-/// <summary>In a test's own process, .NET behaves as docs/reference/performance.md says.</summary>
+/// <summary>In a test's own process, .NET behaves as docs/design/load.md says.</summary>
 public sealed class RuntimeSettingsTests
 {
     private const string Plan = """{ "scenarios": { "sample": { "load": [ { "iterations": 1, "users": 1, "for": "5m" } ] } } }""";
