@@ -17,7 +17,7 @@ public sealed class ManualSiteTests(Chromium chromium) : IClassFixture<Chromium>
     [Theory]
     [InlineData("--rate", "guide/load.html")]
     [InlineData("http.assets", "reference/plan.html")]
-    [InlineData("Log In", "guide/forms.html")]
+    [InlineData("Log In", "guide/logins.html")]
     [InlineData("\"think time\" users", "guide/write-a-test.html")]
     [InlineData("threshold*", "guide/thresholds.html")]
     [InlineData("How do I schedule nightly runs?", "guide/load.html#schedule-a-run")]

@@ -5,7 +5,7 @@ import MiniSearch from './minisearch/index.js';
 /** @typedef {{ href: string, title: string, text: string, passages: string[] }} Entry */
 
 const MOST_RESULTS = 30;
-const WEIGHTS = [['reference/questions', 1.3], ['guide/', 1.2], ['reference/', 1], ['', 0.6]];
+const WEIGHTS = [['guide/', 1.2], ['reference/', 1], ['', 0.6]];
 const FILLERS = new Set('a an and are can do does for from how i is it my of on or the to what when why with'.split(' '));
 const PHRASE = /["“]([^"”]+)["”]?/g;
 
