@@ -32,7 +32,7 @@ public partial class ElasticsearchOptions
     /// <summary>Gets or sets the SHA-256 fingerprint of a certificate in the server's chain, as Elasticsearch shows it when it starts. Orca then checks nothing else in the chain. Default: none.</summary>
     public string? Fingerprint { get; set; }
 
-    /// <summary>Gets or sets the address of Kibana, for dashboards and for a link to each stored run. To use a Kibana space, add <c>/s/</c> and its name. Default: none.</summary>
+    /// <summary>Gets or sets the address of Kibana or OpenSearch Dashboards, for dashboards and for a link to each stored run. To use a Kibana space, add <c>/s/</c> and its name. Default: none.</summary>
     public string? Kibana { get; set; }
 
     /// <summary>Gets or sets the Kibana space, unless the address of Kibana names one. Default: none.</summary>

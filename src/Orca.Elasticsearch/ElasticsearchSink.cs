@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Orca.Elasticsearch.Dashboards;
 using Orca.Results;
 
 namespace Orca.Elasticsearch;

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Orca.Elasticsearch.Dashboards;
+using Orca.Results.Text;
 
 namespace Orca.Elasticsearch;
 
@@ -25,9 +27,15 @@ internal static class ElasticsearchStore
         }
 
         var text = done.Count > 0 ? string.Join(Environment.NewLine, done) : "Everything already exists.";
-        return string.IsNullOrWhiteSpace(options.Kibana) ? text
-            : await new KibanaDashboards(options, TimeProvider.System).ImportAsync(update: true, ct) is { } problem ? problem
-            : $"{text}{Environment.NewLine}Imported the dashboards into Kibana at {options.Kibana}.";
+        if (string.IsNullOrWhiteSpace(options.Kibana))
+        {
+            return text;
+        }
+
+        var dashboards = new KibanaDashboards(options, TimeProvider.System);
+        return await dashboards.ImportAsync(update: true, ct) is { } problem
+            ? problem
+            : $"{text}{Environment.NewLine}Imported the dashboards into {dashboards.Product} at {options.Kibana}.";
     }
 
     /// <summary>Stores the documents that runs have left in a folder, because the server wasn't available.</summary>
@@ -51,7 +59,7 @@ internal static class ElasticsearchStore
         return await replay.RunAsync(ct) is { } problem ? problem : replay.ToString();
     }
 
-    /// <summary>Writes the templates for Elasticsearch and the dashboards for Kibana to a folder, to read or change them.</summary>
+    /// <summary>Writes the templates for Elasticsearch and the dashboards for both servers to a folder, to read or change them.</summary>
     /// <param name="folder">The folder. Created if it doesn't exist.</param>
     /// <param name="ct">Cancels the writing.</param>
     /// <returns>Which files were created, or the problem.</returns>
@@ -60,13 +68,18 @@ internal static class ElasticsearchStore
         try
         {
             Directory.CreateDirectory(folder);
-            var paths = new[] { StoreFiles.Templates, StoreFiles.Dashboards }.ToDictionary(name => Path.Combine(folder, name), StoreFiles.Read);
-            foreach (var (path, text) in paths)
+            var files = new Dictionary<string, IEnumerable<string>>
             {
-                await File.WriteAllTextAsync(path, text, ct);
+                [Path.Combine(folder, StoreFiles.Templates)] = [StoreFiles.Read(StoreFiles.Templates).TrimEnd()],
+                [Path.Combine(folder, "dashboards.ndjson")] = new SavedObjects(DashboardServer.Kibana).Write(),
+                [Path.Combine(folder, "opensearch-dashboards.ndjson")] = new SavedObjects(DashboardServer.OpenSearchDashboards).Write(),
+            };
+            foreach (var (path, lines) in files)
+            {
+                await File.WriteAllLinesAsync(path, lines, ct);
             }
 
-            return $"Created {string.Join(" and ", paths.Keys)}.";
+            return $"Created {Phrases.List(files.Keys)}.";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -84,8 +84,8 @@ internal sealed class StoreClient : IDisposable
         Exception? cause;
         try
         {
-            // Kibana requires the header, and the others ignore it. Its uploads aren't compressed.
-            var request = new RequestConfiguration { Accept = Json, ContentType = contentType, EnableHttpCompression = Options.Gzip && contentType.StartsWith("application/", StringComparison.Ordinal), Headers = new() { { "kbn-xsrf", "true" } } };
+            // Kibana and OpenSearch Dashboards each require their header, and the others ignore them. Their uploads aren't compressed.
+            var request = new RequestConfiguration { Accept = Json, ContentType = contentType, EnableHttpCompression = Options.Gzip && contentType.StartsWith("application/", StringComparison.Ordinal), Headers = new() { { "kbn-xsrf", "true" }, { "osd-xsrf", "true" } } };
             var response = await _transport.RequestAsync<BytesResponse>(new EndpointPath(method, path), body is { } bytes ? PostData.ReadOnlyMemory(bytes) : null, null, request, either.Token);
             cause = response.ApiCallDetails.OriginalException;
             if (response.ApiCallDetails.HttpStatusCode is { } status and > 0 && cause is not (IOException or HttpRequestException))

@@ -5,8 +5,6 @@ internal static class StoreFiles
 {
     public const string Templates = "templates.json";
 
-    public const string Dashboards = "dashboards.ndjson";
-
     public static string Read(string name)
     {
         using var reader = new StreamReader(typeof(StoreFiles).Assembly.GetManifestResourceStream(name)!);

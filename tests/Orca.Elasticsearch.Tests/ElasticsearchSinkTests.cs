@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Orca.Elasticsearch;
+using Orca.Elasticsearch.Dashboards;
 using Orca.TestKit.Servers;
 
 namespace Orca.Tests.Elasticsearch;
@@ -227,7 +228,7 @@ public sealed class ElasticsearchSinkTests
         await sink.EndAsync(report, Token);
 
         Assert.Empty(sink.Problems);
-        Assert.Equal(StoreFiles.Read(StoreFiles.Dashboards), server.Imported);
+        Assert.Equal(new SavedObjects(DashboardServer.Kibana).Write(), server.Imported!.TrimEnd().Split('\n'));
         Assert.Equal(
             $"{server.Url}/s/load/app/dashboards#/view/orca-run?_g=(time:(from:'2026-03-01T11:59:55Z',to:'2026-03-01T12:00:10Z'))&_a=(query:(language:kuery,query:'orca.run.id:%22{report.RunId}%22'))",
             Assert.Single(report.Links));

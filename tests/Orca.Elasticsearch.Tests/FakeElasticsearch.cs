@@ -110,7 +110,13 @@ internal sealed class FakeElasticsearch : IAsyncDisposable
 
     private async Task HandleAsync(HttpContext context)
     {
-        if (context.Request.Path == "/s/load/api/saved_objects/_import" && context.Request.Headers["kbn-xsrf"] == "true")
+        if (context.Request.Path == "/s/load/api/status")
+        {
+            await context.Response.WriteAsync(Space.Status, context.RequestAborted);
+            return;
+        }
+
+        if (context.Request.Path == "/s/load/api/saved_objects/_import" && context.Request.Headers[Space.XsrfHeader] == "true")
         {
             using var file = new StreamReader((await context.Request.ReadFormAsync(context.RequestAborted)).Files["file"]!.OpenReadStream());
             Imported = await file.ReadToEndAsync(context.RequestAborted);

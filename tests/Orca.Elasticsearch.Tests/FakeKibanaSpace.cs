@@ -9,6 +9,10 @@ internal sealed class FakeKibanaSpace
 
     public bool IsSecond { get; set; }
 
+    public string Status { get; set; } = """{"version":{"number":"8.11.0"},"status":{"overall":{"level":"available"}}}""";
+
+    public string XsrfHeader { get; set; } = "kbn-xsrf";
+
     /// <summary>Gets the objects by the ID that they had in the imported file.</summary>
     public Dictionary<string, (string Id, string Json)> Objects { get; } = [];
 

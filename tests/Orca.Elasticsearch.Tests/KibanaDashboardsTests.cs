@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Orca.Elasticsearch;
 using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;
@@ -23,6 +24,44 @@ public sealed class KibanaDashboardsTests
 
         Assert.Equal("changed", objects["orca-drones"].Json);
     }
+
+    [Theory]
+    [InlineData("""{"version":{"number":"9.1.0-SNAPSHOT"},"status":{}}""", "kbn-xsrf", "Kibana", "typeMigrationVersion")]
+    [InlineData("""{"status":{"overall":{"level":"available"}}}""", "kbn-xsrf", "Kibana", "typeMigrationVersion")]
+    [InlineData("""{"version":{"number":"3.8.0"},"status":{}}""", "osd-xsrf", "OpenSearch Dashboards", "\"migrationVersion")]
+    public async Task SetUpAsync_EitherServer_ReplacesOnlyOrcasObjectsInItsFormat(string status, string header, string name, string format)
+    {
+        await using var server = await FakeElasticsearch.StartAsync();
+        server.Space.Status = status;
+        server.Space.XsrfHeader = header;
+        var objects = server.Space.Objects;
+        objects["orca-run"] = ("orca-run", "Lens");
+        objects["mine"] = ("mine", "mine");
+
+        var done = Workshop.Good(await SetUpAsync(server));
+
+        Assert.Contains($"Imported the dashboards into {name} at", done);
+        Assert.Contains(format, objects["orca-run"].Json);
+        Assert.Equal("mine", objects["mine"].Json);
+    }
+
+    [Theory]
+    [InlineData("<html>")]
+    [InlineData("[]")]
+    [InlineData("""{"status":"ok"}""")]
+    public async Task SetUpAsync_AnotherServer_ImportsNothing(string status)
+    {
+        await using var server = await FakeElasticsearch.StartAsync();
+        server.Space.Status = status;
+
+        var problem = Assert.Single((await SetUpAsync(server)).Problems);
+
+        Assert.EndsWith("it is neither Kibana nor OpenSearch Dashboards.", problem.What);
+        Assert.Null(server.Imported);
+    }
+
+    private static Task<Outcome<string>> SetUpAsync(FakeElasticsearch server) => ElasticsearchStore.SetUpAsync(
+        new() { Url = server.Url, Kibana = $"{server.Url}/s/load" }, "default", TestContext.Current.CancellationToken);
 
     private static async Task AssertLinkOpensAsync(FakeElasticsearch server)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Orca.Elasticsearch;
+using Orca.Elasticsearch.Dashboards;
 using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;

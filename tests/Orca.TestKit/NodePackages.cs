@@ -8,13 +8,13 @@ public static class NodePackages
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>Installs a package. If npm fails, the test is skipped.</summary>
-    public static async Task InstallAsync(TempFolder folder, string package)
+    /// <summary>Installs packages. If npm fails, the test is skipped.</summary>
+    public static async Task InstallAsync(TempFolder folder, params string[] packages)
     {
-        var (code, output) = await RunAsync("npm", folder, "install", "--no-audit", "--no-fund", "--no-package-lock", "--silent", package);
+        var (code, output) = await RunAsync("npm", folder, ["install", "--no-audit", "--no-fund", "--no-package-lock", "--silent", .. packages]);
         if (code != 0)
         {
-            Prerequisite.Missing($"npm could not install {package}: {output}");
+            Prerequisite.Missing($"npm could not install {string.Join(' ', packages)}: {output}");
         }
     }
 

@@ -7,7 +7,7 @@ start_recorder() {
   local port
   port="$(free_ports 1)" && recorder="http://127.0.0.1:$port"
   serve recorder.log "$port" node -e "
-    const store = { fields: { 'orca.run.id': { keyword: {} } }, hits: { hits: [] }, success: true };
+    const store = { fields: { 'orca.run.id': { keyword: {} } }, hits: { hits: [] }, success: true, status: {} };
     const provider = { issuer: '$recorder', token_endpoint: '$recorder/token', access_token: 'granted' };
     const answer = async (request, response) => {
       const content = request.headers['content-encoding'] == 'gzip' ? request.pipe(zlib.createGunzip()) : request;

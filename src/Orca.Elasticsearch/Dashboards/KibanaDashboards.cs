@@ -3,15 +3,26 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Orca.Results;
 
-namespace Orca.Elasticsearch;
+namespace Orca.Elasticsearch.Dashboards;
 
-/// <summary>Imports the dashboards into Kibana, and links to them.</summary>
+/// <summary>Imports the dashboards into Kibana or OpenSearch Dashboards, and links to them.</summary>
 internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvider clock)
 {
     private const string Boundary = "orca-dashboards";
+    private const string NeitherServer = "it is neither Kibana nor OpenSearch Dashboards";
 
     // An ID is unique across spaces, so Kibana gives the objects other IDs in a second space.
     private readonly ConcurrentDictionary<string, string> _ids = new(StringComparer.Ordinal);
+
+    private DashboardServer? _server;
+
+    /// <summary>Gets the name of the server's product, as far as an import has found it out.</summary>
+    public string Product => _server switch
+    {
+        DashboardServer.Kibana => "Kibana",
+        DashboardServer.OpenSearchDashboards => "OpenSearch Dashboards",
+        _ => "the server",
+    };
 
     public string GetLink(string dashboard) => $"{ElasticsearchOptions.Split(options.KibanaAddress)[0].TrimEnd('/')}/app/dashboards#/view/{Uri.EscapeDataString(_ids.GetValueOrDefault(dashboard, dashboard))}";
 
@@ -19,17 +30,26 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
     public string GetLink(RunReport report)
     {
         var (from, to) = ((report.StartTime ?? report.EndTime).AddSeconds(-5).UtcDateTime, report.EndTime.AddSeconds(5).UtcDateTime);
-        return GetLink("orca-run")
+        return GetLink(Panels.RunDashboard)
             + $"?_g=(time:(from:'{from:s}Z',to:'{to:s}Z'))&_a=(query:(language:kuery,query:'orca.run.id:%22{Uri.EscapeDataString(report.RunId)}%22'))";
     }
 
-    /// <summary>Imports the data views and dashboards. Returns the problem, or null.</summary>
+    /// <summary>Imports the data views, panels, and dashboards. Returns the problem, or null.</summary>
     /// <param name="update">Whether to replace existing ones.</param>
     /// <param name="ct">Cancels the import.</param>
     public async Task<Problem?> ImportAsync(bool update, CancellationToken ct)
     {
         using var kibana = new StoreClient(options.KibanaAddress, options, clock);
-        var objects = StoreFiles.Read(StoreFiles.Dashboards).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var status = await kibana.GetAsync("api/status", ct);
+        if (status.Body is not JsonObject about || about["status"] is not JsonObject)
+        {
+            return Refuse(kibana, status, status.IsSuccess || status.Status == 404 ? NeitherServer : status.Reason);
+        }
+
+        // The fork began again at version 1. Kibana tells its version only to some users.
+        var isFork = Version.TryParse($"{about["version"]?["number"]}".Split('-')[0], out var version) && version.Major < 7;
+        _server = isFork ? DashboardServer.OpenSearchDashboards : DashboardServer.Kibana;
+        var objects = new SavedObjects(_server.Value).Write().ToArray();
         var response = await PostAsync(kibana, objects, update, ct);
 
         // If one object exists, Kibana creates none, although it lists the others as successes.
@@ -41,18 +61,27 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
 
         var errors = GetList(response, "errors").Where(error => !Exists(error))
             .Select(error => $"{error["type"]} {error["id"]}: {error["error"]?["message"] ?? error["error"]?["type"]}").ToList();
-        return response.IsSuccess && response.Body?["success"] is not null && errors.Count == 0 ? null : new Problem(
-            $"Can't import the dashboards into Kibana at {kibana.Address}: {(errors.Count > 0 ? string.Join("; ", errors) : response.IsSuccess ? "it isn't Kibana" : response.Reason)}.")
+        if (errors.Count > 0)
+        {
+            return Refuse(kibana, response, string.Join("; ", errors));
+        }
+
+        return response.IsSuccess && response.Body?["success"] is not null
+            ? null
+            : Refuse(kibana, response, response.IsSuccess ? NeitherServer : response.Reason);
+    }
+
+    private Problem Refuse(StoreClient kibana, StoreResponse response, string reason) =>
+        new($"Can't import the dashboards into {Product} at {kibana.Address}: {reason}.")
         {
             Advice = response.Status switch
             {
-                0 => $"Check the address, {ElasticsearchOptions.Section}:{nameof(ElasticsearchOptions.Kibana)}.",
-                401 or 403 => "Use a key that may manage saved objects in Kibana.",
+                401 or 403 => "Use credentials that may manage saved objects.",
                 422 => "The dashboards need Kibana 8.11 or later.",
+                _ when _server is null => $"Check the address, {ElasticsearchOptions.Section}:{nameof(ElasticsearchOptions.Kibana)}.",
                 _ => null,
             },
         };
-    }
 
     private async Task<StoreResponse> PostAsync(StoreClient kibana, IEnumerable<string> objects, bool update, CancellationToken ct)
     {

@@ -1,0 +1,155 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Orca.Elasticsearch;
+using Orca.Elasticsearch.Dashboards;
+using Orca.Hosting;
+using Orca.Results;
+using Orca.TestKit;
+using Orca.Tests.Runs;
+
+namespace Orca.Tests.Elasticsearch;
+
+/// <summary>What the dashboards' panels show of the runs in a real store.</summary>
+public abstract class DashboardPanelTests(PanelViewer viewer)
+{
+    private readonly string _swarm = $"test-{Guid.NewGuid():n}";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private Selection OfSwarm => new($"_index:*{_swarm}*", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+
+    [Fact]
+    public async Task Panels_RunWithAllKindsOfResults_ShowTheNumbersOfItsReport()
+    {
+        var report = await RunAsync();
+        var run = new Selection($"orca.run.id:\"{report.RunId}\"", report.StartTime!.Value.AddMinutes(-1), report.EndTime.AddMinutes(1));
+
+        Dictionary<string, Picture> shown = [];
+        foreach (var chart in Panels.All.OfType<Chart>())
+        {
+            shown[chart.Id] = await viewer.DrawAsync(chart.Id, run);
+        }
+
+        Faults.None(shown.Where(chart => chart.Value.Points.Length == 0).Select(chart => $"{chart.Key} is empty"));
+        Faults.None(shown.SelectMany(chart => chart.Value.Warnings.Select(warning => $"{chart.Key}: {warning}")));
+        var (times, work) = (report.Totals.Response!, report.Scenarios[0].Measured);
+        Assert.Equal([20, 5, 0, 40, 5, times.P50, times.P95, times.P99], shown["verdict"].Points.Select(point => point.Value));
+        Assert.Contains(shown["verdict"].Texts, text => text.StartsWith("FAILED", StringComparison.Ordinal));
+        Assert.Equal([new(Assert.Single(work.Errors).Kind, 5)], shown["errors"].Points);
+        Assert.Equal([new("200", 35), new("500", 5)], shown["statuses"].Points);
+        Assert.Contains("10 of 20", shown["checks"].Texts);
+        Assert.Equal([new("shop", 25)], shown["failure-history"].Points);
+        Assert.Equal([new("shop", times.P95)], shown["scenario-history"].Points);
+        Assert.Equal(
+            work.Endpoints.Select(endpoint => new Point($"shop/{endpoint.Name}", endpoint.Http.Total!.P95)).ToHashSet(),
+            [.. shown["endpoint-history"].Points]);
+
+        Assert.Equal("failed", Assert.Single(await viewer.ListAsync("runs", run))["orca.run.status"]);
+        Assert.Equal("failed", Assert.Single(await viewer.ListAsync("thresholds", run))["orca.final.result"]);
+        Assert.Equal(report.Events.Length, (await viewer.ListAsync("events", run)).Count);
+        Assert.Equal(
+            ["GET /broken", "GET /products", "pay"], (await viewer.ListAsync("figures", run)).Select(row => row["orca.final.name"]).Order());
+    }
+
+    [Fact]
+    public async Task Charts_NothingSelected_SaySo()
+    {
+        await SetUpAsync();
+
+        foreach (var chart in Panels.All.OfType<Chart>().DistinctBy(chart => chart.GetType()))
+        {
+            var shown = await viewer.DrawAsync(chart.Id, OfSwarm);
+
+            Assert.Empty(shown.Points);
+            Assert.Contains(shown.Texts, text => text.EndsWith("in this time range", StringComparison.Ordinal));
+        }
+    }
+
+    [Theory]
+    [InlineData(1, "400ms")]
+    [InlineData(1, "3s")]
+    [InlineData(5, "1s")]
+    [InlineData(5, "30s")]
+    public async Task Rates_AnyIntervalAndBucketWidth_AreThoseOfTheRun(int seconds, string width)
+    {
+        await StoreAsync(new(drones: 2, steps: 3, intervals: 10, samples: 100 * seconds, seconds: seconds));
+
+        Assert.Equal([new("started", 100), new("planned", 100)], await ReadAsync("load"));
+        Assert.Contains(new("iterations", 5), await ReadAsync("failures"));
+        Assert.Equal([new("d-000", 100), new("d-001", 100)], await ReadAsync("drone-load"));
+
+        async Task<HashSet<Point>> ReadAsync(string id) => [.. (await viewer.DrawAsync(id, OfSwarm with { Bucket = width })).Points];
+    }
+
+    [Fact]
+    public async Task Charts_TimeRangeWithinARun_KeepItsVerdictAndShowThoseIntervals()
+    {
+        var run = new SyntheticRun(drones: 1, steps: 1, intervals: 10);
+        await StoreAsync(run);
+        var middle = OfSwarm with { From = run.Started.StartTime.AddSeconds(4), To = run.Started.StartTime.AddSeconds(5.5) };
+
+        Assert.Contains("PASSED  checkout under load", (await viewer.DrawAsync("verdict", middle)).Texts);
+        Assert.Equal(
+            [run.IntervalAt(4).Scenarios[0].Response!.P95, run.IntervalAt(5).Scenarios[0].Response!.P95],
+            (await viewer.DrawAsync("latency", middle)).Points.Where(point => point.Label == "p95").Select(point => point.Value),
+            (expected, shown) => Math.Abs(expected - shown) < 0.01 * expected);
+        var later = middle with { From = middle.From.AddHours(1), To = middle.To.AddHours(1) };
+        Assert.Contains("No run in this time range", (await viewer.DrawAsync("verdict", later)).Texts);
+    }
+
+    // The correction has late measurements, which no rate may count.
+    private async Task StoreAsync(SyntheticRun run)
+    {
+        await using var setting = new StoreSetting(await SetUpAsync(), new PatientClock());
+        var sink = setting.CreateSink();
+        await sink.BeginAsync(run.Started with { Swarm = _swarm }, Token);
+        var correction = run.IntervalAt(10) with { From = TimeSpan.Zero, To = TimeSpan.FromSeconds(7), Correction = true };
+        await StoreSetting.EndAsync(sink, run.Report() with { Intervals = [.. Enumerable.Range(0, 10).Select(run.IntervalAt), correction] });
+        await viewer.RefreshAsync();
+    }
+
+    private async Task<RunReport> RunAsync()
+    {
+        using var folder = new TempFolder();
+        var store = await SetUpAsync();
+        await StoreAsync(new(drones: 1, steps: 1, intervals: 10));
+        var builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0"]);
+        builder.Logging.ClearProviders();
+        await using var target = builder.Build();
+        target.MapGet("/products", () => "ok");
+        target.MapGet("/broken", () => TypedResults.StatusCode(500));
+        await target.StartAsync(Token);
+
+        var result = await LoadTest.Create().Target(target.Urls.Single())
+            .Scenario("shop", Load.Iterations(20, users: 1).For(seconds: 60), async (user, ct) =>
+            {
+                user.Check("is even", user.Iteration % 2 == 0);
+                await user.Http.GetStringAsync("/products", ct);
+                await user.StepAsync("pay", token => user.Http.GetStringAsync(user.Iteration % 4 == 0 ? "/broken" : "/products", token));
+            })
+            .Threshold("shop errors < 1%")
+            .Results(results => results.AddElasticsearch(elastic => (elastic.Url, elastic.Folder) = (store, folder.Path))
+                .Services.Configure<OrcaOptions>(options => options.Swarm = _swarm))
+            .RunAsync(Token);
+
+        Assert.Empty(result.Problems);
+        await viewer.RefreshAsync();
+        return result.Report!;
+    }
+
+    // These runs end at once, and then wait only 5 s for a response. A new server can take longer to create its first index.
+    private async Task<string> SetUpAsync()
+    {
+        var url = await viewer.GetUrlAsync();
+        Workshop.Good(await ElasticsearchStore.SetUpAsync(new() { Url = url }, _swarm, Token));
+        return url;
+    }
+}
+
+[Collection(MachineAlone.Name)]
+public sealed class KibanaPanelTests(KibanaViewer viewer) : DashboardPanelTests(viewer), IClassFixture<KibanaViewer>;
+
+[Collection(MachineAlone.Name)]
+public sealed class OpenSearchPanelTests(OpenSearchViewer viewer) : DashboardPanelTests(viewer), IClassFixture<OpenSearchViewer>;
