@@ -18,6 +18,7 @@ internal sealed class Comparison(Options options)
           --before   a folder with the packages of another version, to compare with
           --works    for the row change: get, visit, http2 (the default), step, gzip, chunks, length, grpc
           --loads    for the row light: rates, or users. Default: 10,100,1000,users
+          --ways     for the row whole: url, file, or drone, each with a rate as in url.100, or endpoints.1000
           --precision for the row day: the digits of histograms. Default: 3
           --openssl  a folder with the libraries of another OpenSSL, for the row openssl
           --json     a file to append each figure to, as a line {"name","figure","unit","yardstick","ratio"}

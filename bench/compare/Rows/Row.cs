@@ -36,6 +36,7 @@ internal sealed record Row(string Name, string Work, Func<RowSettings, Task<IRea
         new("refused", "1,000 refused connections a second, beside k6", BodyRows.RefusedAsync),
         new("reactor", "13 bytes, beside the same with .NET's sockets", WorkRows.ReactorAsync),
         new("light", "10, 100, and 1,000 requests a second, and 1,000 users who think, beside k6", LightRows.LightAsync),
+        new("whole", "whole runs of a URL, a load.cs, a drone, and 100 endpoints, beside k6", WholeRows.RunAsync),
         new("endpoints", "100 endpoints that respond after 1 to 100 ms, in turns with one", SizeRows.EndpointsAsync),
         new("threads", "100 endpoints with the threads of 32 processors", SizeRows.ThreadsAsync),
         new("thresholds", "100 endpoints with a threshold each, for five minutes beside k6", SizeRows.ThresholdsAsync) { IsLong = true },

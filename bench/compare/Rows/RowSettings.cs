@@ -18,6 +18,8 @@ internal sealed class RowSettings(Options options) : IDisposable
 
     public string[] Loads { get; } = options.Text("loads", "10,100,1000,users").Split(',');
 
+    public string[] Ways { get; } = options.Text("ways", "url.100,file.100,drone.100,url.1000,endpoints.1000").Split(',');
+
     public string[] Works { get; } = options.Text("works", "get,visit,http2").Split(',');
 
     /// <summary>Gets the folder of another OpenSSL's libraries, or an empty text.</summary>

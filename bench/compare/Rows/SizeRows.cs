@@ -1,4 +1,3 @@
-using System.Globalization;
 using Orca.Compare.Tools;
 using Subject = (string Name, System.Func<System.Threading.Tasks.Task<Orca.Compare.Reading>> RunAsync);
 
@@ -102,10 +101,10 @@ internal static class SizeRows
         using var target = new Observed($"node {Installation.Here}/spread.mjs {port}", Machine.Target);
         using var awake = Machine.KeepAwake();
         await ReadStatusAsync(url);
-        var command = await Command.RunAsync($"/usr/bin/time -f 'peak %M ' {getLine(url)}", Machine.Generator);
+        var command = await Command.RunAsync($"{Command.WithPeak} {getLine(url)}", Machine.Generator);
         var reading = await ReadStatusAsync(url);
         reading["cpu"] = command.CpuSeconds;
-        reading["memory"] = double.Parse(command.Output.Split("peak ")[^1].Split(' ')[0], CultureInfo.InvariantCulture) * 1024 / 1e6;
+        reading["memory"] = command.PeakMegabytes;
         return reading["count"] >= 0.99 * Rate * seconds ? reading : throw new InvalidOperationException(command.Output);
     }
 

@@ -6,6 +6,11 @@ namespace Orca.Compare.Tools;
 /// <summary>Runs a process on the load generator's processor, and returns its output and its processor time.</summary>
 internal sealed record Command(string Output, double CpuSeconds, double Seconds)
 {
+    /// <summary>Begins a line whose <see cref="PeakMegabytes"/> is wanted.</summary>
+    public const string WithPeak = "/usr/bin/time -f 'peak %M '";
+
+    public double PeakMegabytes => Parse(Output.Split("peak ")[^1].Split(' ')[0]) * 1024 / 1e6;
+
     public static async Task<Command> RunAsync(string line, string processor)
     {
         // The shell's 'time' prints the processor time of the command after it has ended.

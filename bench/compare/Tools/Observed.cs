@@ -17,7 +17,7 @@ internal sealed class Observed : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>Gets the processor time so far, in seconds, from the fields utime and stime of proc_pid_stat(5).</summary>
+    /// <summary>Gets the processor time so far, in seconds, also of ended children, from the fields utime to cstime of proc_pid_stat(5).</summary>
     public double Cpu => Family(_process.Id).Sum(ReadCpu);
 
     /// <summary>Gets the part of <see cref="Cpu"/> that the child processes have used.</summary>
@@ -66,7 +66,7 @@ internal sealed class Observed : IDisposable
         _process.Dispose();
     }
 
-    private static double ReadCpu(int id) => File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ')[11..13].Sum(Parse) / 100;
+    private static double ReadCpu(int id) => File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ')[11..15].Sum(Parse) / 100;
 
     private static double Parse(string number) => double.Parse(number, CultureInfo.InvariantCulture);
 
