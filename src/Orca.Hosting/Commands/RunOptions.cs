@@ -188,7 +188,7 @@ internal static class RunOptions
     public static readonly CommandOption Verbose = new("--verbose -v", null, "Show the log and, with --once, the headers and bodies of all requests.", (options, _) => options.Verbose = true);
     public static readonly CommandOption Json = new("--json", null, "Write only JSON to standard output. Messages for people go to standard error.");
     public static readonly CommandOption Elastic = new("--elastic", "url", "The address of Elasticsearch or OpenSearch. Separate several nodes with commas. Set credentials in the environment, such as Orca__Elasticsearch__ApiKey.");
-    public static readonly CommandOption Kibana = new("--kibana", "url", "The address of Kibana, for dashboards and a link to the run. To use a space, add /s/ and its name.");
+    public static readonly CommandOption Kibana = new("--kibana", "url", "The address of Kibana or OpenSearch Dashboards, for dashboards and a link to the run. To use a space, add /s/ and its name.");
 
     public static readonly CommandOption[] Load = [Rate, Users, Iterations, For, Threshold];
     public static readonly CommandOption[] Plan =

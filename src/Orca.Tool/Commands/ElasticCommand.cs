@@ -97,7 +97,7 @@ internal sealed class ElasticFilesCommand : ToolCommand
     private readonly Argument<string> _folder = new("folder") { Description = "The folder to write to.", DefaultValueFactory = _ => "." };
 
     public ElasticFilesCommand()
-        : base("files", "Writes the templates for Elasticsearch and the dashboards for Kibana to a folder, to read, change, or import them yourself.", "orca elastic files elastic") =>
+        : base("files", "Writes the templates for Elasticsearch and the dashboards to a folder, to read, change, or import them yourself.", "orca elastic files elastic") =>
         Arguments.Add(_folder);
 
     protected override async Task<int> InvokeAsync(ParseResult parsed, CancellationToken ct) =>
