@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Orca.Elasticsearch.Dashboards;
-using Orca.Results.Text;
 
 namespace Orca.Elasticsearch;
 
@@ -79,7 +78,7 @@ internal static class ElasticsearchStore
                 await File.WriteAllLinesAsync(path, lines, ct);
             }
 
-            return $"Created {Phrases.List(files.Keys)}.";
+            return $"Created {string.Join(", ", files.Keys)}.";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,7 +1,6 @@
 using System.Drawing;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Orca.Elasticsearch;
 using Orca.Elasticsearch.Dashboards;
 using Orca.TestKit;
 
@@ -10,12 +9,6 @@ namespace Orca.Tests.Elasticsearch;
 /// <summary>The files that the servers import. An import checks no panel. DashboardPanelTests runs their searches, and draws them.</summary>
 public sealed partial class DashboardTests
 {
-    private static readonly HashSet<string> Fields =
-    [
-        .. JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))!.AsObject()
-            .SelectMany(template => ListFields(template.Value!["template"]?["mappings"], "")),
-    ];
-
     public static TheoryData<string> Servers => [.. Enum.GetNames<DashboardServer>()];
 
     [Theory]
@@ -25,6 +18,16 @@ public sealed partial class DashboardTests
         var compared = Read(server).Single(saved => $"{saved["id"]}" == "orca-compare")["attributes"]!;
 
         Assert.Equal("true now-90d now", $"{compared["timeRestore"]} {compared["timeFrom"]} {compared["timeTo"]}");
+    }
+
+    [Fact]
+    public void IndexPattern_ForOpenSearchDashboards_ListsItsFieldsWithTheirTypes()
+    {
+        var events = Read("OpenSearchDashboards").Single(saved => $"{saved["id"]}" == "orca-events");
+
+        var fields = Items(JsonNode.Parse($"{events["attributes"]!["fields"]}")).Select(field => $"{field["name"]} {field["type"]}");
+
+        Assert.Superset(new HashSet<string> { "@timestamp date", "message string", "orca.elapsed_ms number" }, fields.ToHashSet());
     }
 
     // A search for a field that isn't mapped succeeds, and finds nothing.
@@ -38,7 +41,7 @@ public sealed partial class DashboardTests
         var named = searched.Select(node => $"{node}").Concat(listed).SelectMany(text => Field().Matches(text)).Select(field => field.Value);
 
         Assert.Superset(new HashSet<string> { "orca.scope", "event.action", "orca.final.values.p95_ms", "error.type" }, named.ToHashSet());
-        Faults.None(named.Except(Fields));
+        Faults.None(named.Except(View.Intervals.ListFields().Concat(View.Results.ListFields()).Select(field => field.Name)));
     }
 
     [Theory]
@@ -95,9 +98,6 @@ public sealed partial class DashboardTests
         var grid = panel["gridData"]!;
         return new((int)grid["x"]!, (int)grid["y"]!, (int)grid["w"]!, (int)grid["h"]!);
     }
-
-    private static IEnumerable<string> ListFields(JsonNode? mapping, string prefix) =>
-        (mapping?["properties"]?.AsObject() ?? []).SelectMany(field => ListFields(field.Value, $"{prefix}{field.Key}.").Prepend(prefix + field.Key));
 
     private static IEnumerable<JsonNode> Items(JsonNode? array) => array?.AsArray().OfType<JsonNode>() ?? [];
 

@@ -112,6 +112,7 @@ internal sealed class FakeElasticsearch : IAsyncDisposable
     {
         if (context.Request.Path == "/s/load/api/status")
         {
+            context.Response.ContentType = "application/json";
             await context.Response.WriteAsync(Space.Status, context.RequestAborted);
             return;
         }

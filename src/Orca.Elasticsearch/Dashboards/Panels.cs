@@ -58,14 +58,14 @@ internal static class Panels
 
     private static readonly Panel Figures = new Table("figures", "Steps and endpoints", View.Results, "orca.final.kind:(step OR endpoint)")
     {
-        Columns = [.. Final("scenario", "name", "values.count", "values.failed", "values.p50_ms", "values.p95_ms", "values.p99_ms", "uncertain")],
+        Columns = [.. Final("scenario", "name", "values.count", "values.failed", "values.p95_ms", "uncertain")],
     };
 
     private static readonly Panel Events = new Table("events", "Events", View.Events, "*") { Columns = ["event.action", Drone, "message"] };
 
     private static readonly Panel Runs = new Table("runs", "Runs", View.Runs, "*")
     {
-        Columns = ["orca.run.id", "orca.run.status", "orca.iterations.total", "orca.iterations.failed", "orca.latency.p95_ms", "orca.run.reason"],
+        Columns = ["orca.run.name", "orca.run.id", "orca.run.status", "orca.iterations.total", "orca.latency.p95_ms", "orca.run.reason"],
     };
 
     /// <summary>Gets the dashboards. Each lists its rows from the top, with their heights.</summary>
@@ -75,9 +75,9 @@ internal static class Panels
         {
             Rows =
             [
-                new(7, Verdict),
-                new(10, Load, Latency),
-                new(10, Failures, Errors),
+                new(6, Verdict),
+                new(9, Load, Latency),
+                new(9, Failures, Errors),
                 new(10, Users, Steps),
                 new(10, Statuses, Checks),
                 new(10, Thresholds),
@@ -105,11 +105,11 @@ internal static class Panels
         {
             Rows =
             [
-                new(7, Verdict),
+                new(6, Verdict),
                 new(
                     10,
                     OfDrones("drone-load", "Load of each drone", "iterations/s", Rate("", "orca.iterations.started")),
-                    OfDrones("drone-lateness", "Late starts, p99 of each interval", "ms", Highest("", "orca.drone.lateness_ms"))),
+                    OfDrones("drone-delay", "Scheduling delay, p99 of each interval", "ms", Highest("", "orca.drone.lag_ms"))),
                 new(
                     10,
                     OfDrones("drone-cpu", "CPU", "%", Highest("", "orca.drone.cpu_pct")),
@@ -145,13 +145,4 @@ internal abstract record Panel(string Id, string Title);
 internal sealed record Table(string Id, string Title, View View, string Query) : Panel(Id, Title)
 {
     public required string[] Columns { get; init; }
-}
-
-/// <summary>A data view, or index pattern, over the documents of one kind from all swarms.</summary>
-internal sealed record View(string Id)
-{
-    public static readonly View Intervals = new("orca-intervals"), Events = new("orca-events");
-    public static readonly View Runs = new("orca-runs"), Results = new("orca-results");
-
-    public string Pattern => $"{Id}-*";
 }

@@ -46,7 +46,24 @@ internal sealed class SavedObjects(DashboardServer server)
         return new { searchSourceJSON = ToText(source) };
     }
 
-    private string Write(View view) => Write("index-pattern", view.Id, new { title = view.Pattern, timeFieldName = "@timestamp" });
+    // Kibana asks the store for the fields. Without this list, the fork neither formats nor sorts a table.
+    private static IEnumerable<object> DescribeFields(View view) =>
+        from field in view.ListFields()
+        where field.Type is not ("histogram" or "object")
+        let type = field.Type switch { "keyword" or "text" => "string", "date" or "boolean" => field.Type, _ => "number" }
+        let hasValues = field.Type != "text"
+        select new { name = field.Name, type, searchable = true, aggregatable = hasValues, readFromDocValues = hasValues };
+
+    private string Write(View view)
+    {
+        var attributes = new JsonObject { ["title"] = view.Pattern, ["timeFieldName"] = "@timestamp" };
+        if (!IsKibana)
+        {
+            attributes["fields"] = ToText(DescribeFields(view));
+        }
+
+        return Write("index-pattern", view.Id, attributes);
+    }
 
     private string Write(Chart chart)
     {

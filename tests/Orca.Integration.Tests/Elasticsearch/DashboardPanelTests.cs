@@ -16,9 +16,12 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
 {
     private readonly string _swarm = $"test-{Guid.NewGuid():n}";
 
+    private static IEnumerable<string> Charts => Panels.All.OfType<Chart>().Select(chart => chart.Id);
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private Selection OfSwarm => new($"_index:*{_swarm}*", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+    // A synthetic run has its swarm's name as its ID.
+    private Selection Stored => new($"orca.run.id:\"{_swarm}\"", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
 
     [Fact]
     public async Task Panels_RunWithAllKindsOfResults_ShowTheNumbersOfItsReport()
@@ -26,11 +29,7 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         var report = await RunAsync();
         var run = new Selection($"orca.run.id:\"{report.RunId}\"", report.StartTime!.Value.AddMinutes(-1), report.EndTime.AddMinutes(1));
 
-        Dictionary<string, Picture> shown = [];
-        foreach (var chart in Panels.All.OfType<Chart>())
-        {
-            shown[chart.Id] = await viewer.DrawAsync(chart.Id, run);
-        }
+        var shown = await viewer.DrawAsync(run, Charts);
 
         Faults.None(shown.Where(chart => chart.Value.Points.Length == 0).Select(chart => $"{chart.Key} is empty"));
         Faults.None(shown.SelectMany(chart => chart.Value.Warnings.Select(warning => $"{chart.Key}: {warning}")));
@@ -58,13 +57,10 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
     {
         await SetUpAsync();
 
-        foreach (var chart in Panels.All.OfType<Chart>().DistinctBy(chart => chart.GetType()))
-        {
-            var shown = await viewer.DrawAsync(chart.Id, OfSwarm);
+        var shown = await viewer.DrawAsync(Stored, Charts);
 
-            Assert.Empty(shown.Points);
-            Assert.Contains(shown.Texts, text => text.EndsWith("in this time range", StringComparison.Ordinal));
-        }
+        Assert.Empty(shown.Values.SelectMany(chart => chart.Points));
+        Assert.All(shown.Values, chart => Assert.Contains(chart.Texts, text => text.EndsWith("this time range", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -74,29 +70,33 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
     [InlineData(5, "30s")]
     public async Task Rates_AnyIntervalAndBucketWidth_AreThoseOfTheRun(int seconds, string width)
     {
-        await StoreAsync(new(drones: 2, steps: 3, intervals: 10, samples: 100 * seconds, seconds: seconds));
+        await StoreAsync(new(drones: 2, steps: 3, intervals: 10, samples: 100 * seconds, runId: _swarm, seconds: seconds));
 
-        Assert.Equal([new("started", 100), new("planned", 100)], await ReadAsync("load"));
-        Assert.Contains(new("iterations", 5), await ReadAsync("failures"));
-        Assert.Equal([new("d-000", 100), new("d-001", 100)], await ReadAsync("drone-load"));
+        var shown = await viewer.DrawAsync(Stored with { Bucket = width }, "load", "failures", "drone-load");
 
-        async Task<HashSet<Point>> ReadAsync(string id) => [.. (await viewer.DrawAsync(id, OfSwarm with { Bucket = width })).Points];
+        Assert.Equal([new("planned", 100), new("started", 100)], ValuesOf("load"));
+        Assert.Equal([new("iterations", 5), new("requests", 0)], ValuesOf("failures"));
+        Assert.Equal([new("d-000", 100), new("d-001", 100)], ValuesOf("drone-load"));
+
+        IEnumerable<Point> ValuesOf(string chart) => shown[chart].Points.Distinct().OrderBy(point => point.Label);
     }
 
     [Fact]
     public async Task Charts_TimeRangeWithinARun_KeepItsVerdictAndShowThoseIntervals()
     {
-        var run = new SyntheticRun(drones: 1, steps: 1, intervals: 10);
+        var run = new SyntheticRun(drones: 1, steps: 1, intervals: 10, runId: _swarm);
         await StoreAsync(run);
-        var middle = OfSwarm with { From = run.Started.StartTime.AddSeconds(4), To = run.Started.StartTime.AddSeconds(5.5) };
+        var middle = Stored with { From = run.Started.StartTime.AddSeconds(4), To = run.Started.StartTime.AddSeconds(5.5) };
 
-        Assert.Contains("PASSED  checkout under load", (await viewer.DrawAsync("verdict", middle)).Texts);
+        var shown = await viewer.DrawAsync(middle, "verdict", "latency");
+
+        Assert.StartsWith("PASSED  checkout", shown["verdict"].Texts[0]);
         Assert.Equal(
             [run.IntervalAt(4).Scenarios[0].Response!.P95, run.IntervalAt(5).Scenarios[0].Response!.P95],
-            (await viewer.DrawAsync("latency", middle)).Points.Where(point => point.Label == "p95").Select(point => point.Value),
-            (expected, shown) => Math.Abs(expected - shown) < 0.01 * expected);
+            shown["latency"].Points.Where(point => point.Label == "p95").Select(point => point.Value),
+            (expected, drawn) => Math.Abs(expected - drawn) < 0.01 * expected);
         var later = middle with { From = middle.From.AddHours(1), To = middle.To.AddHours(1) };
-        Assert.Contains("No run in this time range", (await viewer.DrawAsync("verdict", later)).Texts);
+        Assert.Contains("No run in this time range", (await viewer.DrawAsync(later, "verdict"))["verdict"].Texts);
     }
 
     // The correction has late measurements, which no rate may count.
@@ -114,7 +114,7 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
     {
         using var folder = new TempFolder();
         var store = await SetUpAsync();
-        await StoreAsync(new(drones: 1, steps: 1, intervals: 10));
+        await StoreAsync(new(drones: 1, steps: 1, intervals: 10, runId: _swarm));
         var builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
         await using var target = builder.Build();

@@ -25,17 +25,20 @@ public abstract class PanelViewer(string store, params string[] libraries) : IAs
 
     public async Task RefreshAsync() => await PostAsync("orca-*/_refresh", null);
 
-    /// <param name="id">The panel's ID.</param>
-    /// <param name="selection">The dashboard's query and time range.</param>
-    public async Task<Picture> DrawAsync(string id, Selection selection)
+    public async Task<Dictionary<string, Picture>> DrawAsync(Selection selection, params IEnumerable<string> charts)
     {
-        var spec = JsonNode.Parse($"{JsonNode.Parse($"{FindSaved(id)["attributes"]!["visState"]}")!["params"]!["spec"]}")!;
-        var data = (spec["data"] is JsonArray all ? all[0] : spec["data"])!.AsObject();
-        data["values"] = await PostAsync($"{data["url"]!["index"]}/_search", JsonNode.Parse(Fill(data["url"]!["body"]!, selection)));
-        data.Remove("url");
+        JsonObject specs = [];
+        foreach (var id in charts)
+        {
+            var spec = JsonNode.Parse($"{JsonNode.Parse($"{FindSaved(id)["attributes"]!["visState"]}")!["params"]!["spec"]}")!;
+            var data = (spec["data"] is JsonArray all ? all[0] : spec["data"])!.AsObject();
+            data["values"] = await PostAsync($"{data["url"]!["index"]}/_search", JsonNode.Parse(Fill(data["url"]!["body"]!, selection)));
+            data.Remove("url");
+            specs[id] = spec;
+        }
 
-        var output = await NodePackages.RunAsync(_folder, "import('./draw.mjs');", _folder.Write("spec.json", spec.ToJsonString()));
-        return JsonSerializer.Deserialize<Picture>(output, JsonSerializerOptions.Web)!;
+        var output = await NodePackages.RunAsync(_folder, "import('./draw.mjs');", _folder.Write("specs.json", specs.ToJsonString()));
+        return JsonSerializer.Deserialize<Dictionary<string, Picture>>(output, JsonSerializerOptions.Web)!;
     }
 
     /// <summary>Returns the rows of a table, each with the columns that its document has.</summary>
@@ -113,9 +116,10 @@ public abstract class PanelViewer(string store, params string[] libraries) : IAs
 /// <summary>With the libraries of Kibana 9.0.</summary>
 public sealed class KibanaViewer() : PanelViewer("elasticsearch", "vega@5.33.0", "vega-lite@5.5.0", "vega-interpreter@1.2.1");
 
-/// <summary>With the libraries of OpenSearch Dashboards 3.8, which Kibana has in its later versions.</summary>
-public sealed class OpenSearchViewer() : PanelViewer("opensearch", "vega@6.2.0", "vega-lite@6.4.2", "vega-interpreter@1.2.1");
+/// <summary>With the major versions that OpenSearch Dashboards 3.8 and the latest Kibana have.</summary>
+public sealed class OpenSearchViewer() : PanelViewer("opensearch", "vega@6.5.1", "vega-lite@6.4.2", "vega-interpreter@2.3.7");
 
+/// <summary>The query and the time range of a dashboard, and the width of the buckets that follows from it.</summary>
 public sealed record Selection(string Query, DateTimeOffset From, DateTimeOffset To, string Bucket = "100ms");
 
 public sealed record Picture(string[] Warnings, string[] Texts, Point[] Points);

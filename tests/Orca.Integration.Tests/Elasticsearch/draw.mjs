@@ -17,7 +17,7 @@ async function draw(spec) {
   const view = new vega.View(vega.parse(whole, null, { ast: true }), { expr: expressionInterpreter, renderer: 'none', logger });
   const svg = await view.toSVG();
   const marks = marksOf(view.scenegraph().root.items[0]);
-  const points = marks.find(mark => mark.name?.startsWith('values') && mark.items.length > 0)?.items ?? [];
+  const points = marks.filter(mark => mark.name?.startsWith('values') && mark.marktype !== 'line').flatMap(mark => mark.items);
   return {
     warnings,
     texts: [...svg.matchAll(/>([^<]+)<\/text>/g)].map(match => match[1]),
@@ -25,4 +25,6 @@ async function draw(spec) {
   };
 }
 
-console.log(JSON.stringify(await draw(JSON.parse(readFileSync(process.argv[2], 'utf8')))));
+const pictures = {};
+for (const [id, spec] of Object.entries(JSON.parse(readFileSync(process.argv[2], 'utf8')))) pictures[id] = await draw(spec);
+console.log(JSON.stringify(pictures));
