@@ -17,7 +17,7 @@ async function draw(spec) {
   const view = new vega.View(vega.parse(whole, null, { ast: true }), { expr: expressionInterpreter, renderer: 'none', logger });
   const svg = await view.toSVG();
   const marks = marksOf(view.scenegraph().root.items[0]);
-  const points = marks.filter(mark => mark.name?.startsWith('values') && mark.marktype !== 'line').flatMap(mark => mark.items);
+  const points = marks.filter(mark => mark.name?.startsWith('values')).flatMap(mark => mark.items);
   return {
     warnings,
     texts: [...svg.matchAll(/>([^<]+)<\/text>/g)].map(match => match[1]),
