@@ -101,6 +101,7 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
         }
 
         _client!.HurryUp();
+        _kibana?.HurryUp();
         var sender = _sender!;
         await sender.CompleteAsync(options.Drain, ct);
         if (sender.Rejected > 0 && _file!.IsEmpty)
@@ -148,6 +149,8 @@ internal sealed class ElasticsearchSink(ElasticsearchOptions options, string fol
             _file!.Dispose();
             _client!.Dispose();
         }
+
+        _kibana?.Dispose();
     }
 
     private void Open(RunDocuments documents, string swarm, bool takenOver)

@@ -31,7 +31,7 @@ internal static class ElasticsearchStore
             return text;
         }
 
-        var dashboards = new KibanaDashboards(options, TimeProvider.System);
+        using var dashboards = new KibanaDashboards(options, TimeProvider.System);
         return await dashboards.ImportAsync(update: true, ct) is { } problem
             ? problem
             : $"{text}{Environment.NewLine}Imported the dashboards into {dashboards.Product} at {options.Kibana}.";

@@ -61,7 +61,9 @@ public sealed partial class DashboardTests
     {
         var latency = Panels.All.OfType<Chart>().Single(chart => chart.Id == "latency");
 
-        Assert.Equal(field, $"{SearchOf(latency, server)["aggs"]!["parts"]!["aggs"]!["time"]!["aggs"]!["line0"]![operation]!["field"]}");
+        var lines = Walk(SearchOf(latency, server)).OfType<JsonObject>().Single(node => node.ContainsKey("line0"));
+
+        Assert.Equal(field, $"{lines["line0"]![operation]!["field"]}");
         Assert.Contains(label, $"{latency.Describe(Enum.Parse<DashboardServer>(server))["title"]!["text"]}");
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Orca.Elasticsearch;
+using Orca.Elasticsearch.Dashboards;
 using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;
@@ -28,6 +29,7 @@ public sealed class KibanaDashboardsTests
     [Theory]
     [InlineData("""{"version":{"number":"9.1.0-SNAPSHOT"},"status":{}}""", "kbn-xsrf", "Kibana", "typeMigrationVersion")]
     [InlineData("""{"status":{"overall":{"level":"available"}}}""", "kbn-xsrf", "Kibana", "typeMigrationVersion")]
+    [InlineData("""{"version":"1.2.3","status":{}}""", "kbn-xsrf", "Kibana", "typeMigrationVersion")]
     [InlineData("""{"version":{"number":"3.8.0"},"status":{}}""", "osd-xsrf", "OpenSearch Dashboards", "\"migrationVersion")]
     public async Task SetUpAsync_EitherServer_ReplacesOnlyOrcasObjectsInItsFormat(string status, string header, string name, string format)
     {
@@ -58,6 +60,17 @@ public sealed class KibanaDashboardsTests
 
         Assert.EndsWith("it is neither Kibana nor OpenSearch Dashboards.", problem.What);
         Assert.Null(server.Imported);
+    }
+
+    [Theory]
+    [InlineData(20, "11:59:35")]
+    [InlineData(3_600, "11:59:55")]
+    public void GetLink_EventBeforeTheLoad_IncludesItUnlessItIsLongAgo(int seconds, string from)
+    {
+        var run = new SyntheticRun(drones: 1, steps: 1, intervals: 1);
+        using var dashboards = new KibanaDashboards(new() { Kibana = "http://127.0.0.1:5601" }, TimeProvider.System);
+
+        Assert.Contains($"from:'2026-03-01T{from}Z'", dashboards.GetLink(run.Report() with { Events = [run.EventAt(-seconds)] }));
     }
 
     private static Task<Outcome<string>> SetUpAsync(FakeElasticsearch server) => ElasticsearchStore.SetUpAsync(

@@ -19,8 +19,8 @@ public sealed class StoreOptionsTests
 
         Assert.Contains("Created _data_stream/orca-intervals-team.eu_1.", done);
         Assert.Contains("Imported the dashboards", done);
-        Assert.Equal(
-            $"{server.Url}/s/load/app/dashboards#/view/orca-run", new KibanaDashboards(options, TimeProvider.System).GetLink("orca-run"));
+        using var dashboards = new KibanaDashboards(options, TimeProvider.System);
+        Assert.Equal($"{server.Url}/s/load/app/dashboards#/view/orca-run", dashboards.GetLink("orca-run"));
     }
 
     [Fact]

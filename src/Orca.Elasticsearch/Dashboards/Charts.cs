@@ -38,6 +38,17 @@ internal abstract record Chart(string Id, string Title) : Panel(Id, Title)
         return new() { ["index"] = view.Pattern, ["body"] = whole };
     }
 
+    /// <summary>Searches the intervals of the latest run that the dashboard selects. The figures of several runs mustn't mix.</summary>
+    protected static JsonObject SearchLatestRun(string query, object aggs)
+    {
+        var run = new
+        {
+            terms = new { field = "orca.run.id", size = 1, order = new { began = "desc" } },
+            aggs = new { began = new { min = new { field = Time } }, found = new { filter = Matching(query), aggs } },
+        };
+        return Search(View.Intervals, "*", new { size = 0, aggs = new { run } });
+    }
+
     protected static JsonNode WithData(JsonNode spec, JsonObject url)
     {
         spec["data"] = new JsonObject { ["url"] = url };
@@ -75,9 +86,6 @@ internal sealed record VerdictChart(string Id, string Title) : Chart(Id, Title)
 /// <summary>Lines over time, with the warm-up, for each value of the field <paramref name="Part"/>.</summary>
 internal sealed record TimeChart(string Id, string Title, string Query, string Part, string Unit) : Chart(Id, Title)
 {
-    // One of these documents covers each interval of a scenario or a drone, however wide the chart's buckets are.
-    private const string OncePerInterval = "orca.scope:drone OR (orca.scope:scenario AND orca.phase:measured)";
-
     public required Line[] Lines { get; init; }
 
     public override JsonNode Describe(DashboardServer server)
@@ -87,25 +95,34 @@ internal sealed record TimeChart(string Id, string Title, string Query, string P
         var values = Lines.Index().ToDictionary(each => $"line{each.Index}", each => each.Item.Aggregate(merges));
         if (Lines.Any(line => line.IsRate))
         {
-            values["covered"] = new { filter = Matching(OncePerInterval), aggs = new { ms = new { sum = new { field = "orca.interval_ms" } } } };
+            // Each interval has one document of a drone or a scenario, and a second in the warm-up. A filter can select either.
+            values["covered"] = SumIntervals("orca.scope:drone OR (orca.scope:scenario AND orca.phase:measured)");
+            values["warm"] = SumIntervals("orca.scope:scenario AND orca.phase:\"warm-up\"");
         }
 
-        var time = new { date_histogram = new { field = Time, interval = Named("%autointerval%", 120), min_doc_count = 1 }, aggs = values };
-        var parts = new
+        var time = new { date_histogram = new { field = Time, interval = Named("%autointerval%", 60), min_doc_count = 1 }, aggs = values };
+        var peak = new { max = new { field = Lines[0].Field } };
+        var parts = new { terms = new { field = Part, size = MostParts, order = new { peak = "desc" } }, aggs = new { peak, time } };
+
+        // Steps of two scenarios can have the same name.
+        var scenarios = new
         {
-            terms = new { field = Part, size = MostParts, order = new { peak = "desc" } },
-            aggs = new { peak = new { max = new { field = Lines[0].Field } }, time },
+            terms = new { field = "orca.scenario.name", missing = "", size = MostParts, order = new { peak = "desc" } },
+            aggs = new { peak, parts },
         };
 
         var lines = Lines.Select((line, index) => line.Express($"datum.bucket.line{index}", merges));
         var note = Lines[0].Percent is null ? ""
             : merges ? "Percentiles of merged histograms"
             : "Each interval's own percentiles. A point for several intervals shows the highest.";
-        var spec = Read("over-time.json", ("lines", $"[{string.Join(", ", lines)}]"), ("unit", Unit), ("note", note));
+        var spec = Read("over-time.json", ("lines", string.Join(", ", lines)), ("unit", Unit), ("note", note), ("most", MostParts));
 
         // A correction has the late measurements of many intervals.
-        return WithData(spec, Search(View.Intervals, $"({Query}) AND NOT orca.correction:true", new { size = 0, aggs = new { parts } }));
+        return WithData(spec, SearchLatestRun($"({Query}) AND NOT orca.correction:true", new { scenarios }));
     }
+
+    private static object SumIntervals(string query) =>
+        new { filter = Matching(query), aggs = new { ms = new { sum = new { field = "orca.interval_ms" } } } };
 }
 
 /// <summary>A line of a <see cref="TimeChart"/>. Without a name, it has that of its part.</summary>
@@ -145,7 +162,9 @@ internal sealed record Line(string Name, string Field)
     public string Express(string result, bool merges)
     {
         var value = merges && Percent is not null ? $"{result}.values[0].value" : $"{result}.value";
-        var scale = IsRate ? "1000 / datum.bucket.covered.ms.value" : Factor.ToString(CultureInfo.InvariantCulture);
+        var scale = IsRate
+            ? "1000 / max(datum.bucket.covered.ms.value, datum.bucket.warm.ms.value)"
+            : Factor.ToString(CultureInfo.InvariantCulture);
         return $"{{name: '{Name}', isPlan: {(IsPlan ? "true" : "false")}, value: isValid({value}) ? {value} * {scale} : null}}";
     }
 }
@@ -165,7 +184,7 @@ internal sealed record CountChart(string Id, string Title, string Query, string 
         }
 
         var parts = new { terms = new { field = Part, size = MostParts, shard_size = 1000, order = new { count = "desc" } }, aggs = sums };
-        return WithData(Read("counts.json"), Search(View.Intervals, Query, new { size = 0, aggs = new { parts } }));
+        return WithData(Read("counts.json"), SearchLatestRun(Query, new { parts }));
     }
 }
 

@@ -26,7 +26,15 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
     [Fact]
     public async Task Panels_RunWithAllKindsOfResults_ShowTheNumbersOfItsReport()
     {
-        var report = await RunAsync();
+        await StoreAsync(new(drones: 1, steps: 1, intervals: 10, runId: _swarm));
+        var report = await RunAsync(test => test
+            .Scenario("shop", Load.Iterations(20, users: 1).For(seconds: 60), async (user, ct) =>
+            {
+                user.Check("is even", user.Iteration % 2 == 0);
+                await user.Http.GetStringAsync("/products", ct);
+                await user.StepAsync("pay", token => user.Http.GetStringAsync(user.Iteration % 4 == 0 ? "/broken" : "/products", token));
+            })
+            .Threshold("shop errors < 1%"));
         var run = new Selection($"orca.run.id:\"{report.RunId}\"", report.StartTime!.Value.AddMinutes(-1), report.EndTime.AddMinutes(1));
 
         var shown = await viewer.DrawAsync(run, Charts);
@@ -99,6 +107,24 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         Assert.Contains("No run in this time range", (await viewer.DrawAsync(later, "verdict"))["verdict"].Texts);
     }
 
+    [Fact]
+    public async Task Charts_TwoRunsWithTwoScenariosSelected_KeepTheLatestRunsStepsApart()
+    {
+        await StoreAsync(new(drones: 1, steps: 1, intervals: 10, runId: _swarm));
+        var report = await RunAsync(test => test
+            .Scenario("quick", Load.Rate(10).For(seconds: 2), (user, ct) => user.StepAsync("open", ct => user.Http.GetAsync("/products", ct)))
+            .Scenario("slow", Load.Rate(10).For(seconds: 2), (user, ct) => user.StepAsync("open", ct => user.Http.GetAsync("/products", ct)))
+            .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(1))));
+        var both = Stored with { Query = $"orca.run.id:(\"{_swarm}\" OR \"{report.RunId}\")" };
+
+        var shown = await viewer.DrawAsync(both, "steps", "errors");
+        var warmUp = await viewer.DrawAsync(both with { Query = $"{both.Query} AND orca.phase:\"warm-up\"" }, "load");
+
+        Assert.Equal(["quick: open", "slow: open"], shown["steps"].Points.Select(point => point.Label).Distinct().Order());
+        Assert.Empty(shown["errors"].Points);
+        Assert.Contains(warmUp["load"].Points, point => point.Label == "quick: planned");
+    }
+
     // The correction has late measurements, which no rate may count.
     private async Task StoreAsync(SyntheticRun run)
     {
@@ -110,11 +136,10 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         await viewer.RefreshAsync();
     }
 
-    private async Task<RunReport> RunAsync()
+    private async Task<RunReport> RunAsync(Func<LoadTest, LoadTest> describe)
     {
         using var folder = new TempFolder();
         var store = await SetUpAsync();
-        await StoreAsync(new(drones: 1, steps: 1, intervals: 10, runId: _swarm));
         var builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0"]);
         builder.Logging.ClearProviders();
         await using var target = builder.Build();
@@ -122,14 +147,7 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         target.MapGet("/broken", () => TypedResults.StatusCode(500));
         await target.StartAsync(Token);
 
-        var result = await LoadTest.Create().Target(target.Urls.Single())
-            .Scenario("shop", Load.Iterations(20, users: 1).For(seconds: 60), async (user, ct) =>
-            {
-                user.Check("is even", user.Iteration % 2 == 0);
-                await user.Http.GetStringAsync("/products", ct);
-                await user.StepAsync("pay", token => user.Http.GetStringAsync(user.Iteration % 4 == 0 ? "/broken" : "/products", token));
-            })
-            .Threshold("shop errors < 1%")
+        var result = await describe(LoadTest.Create().Target(target.Urls.Single()))
             .Results(results => results.AddElasticsearch(elastic => (elastic.Url, elastic.Folder) = (store, folder.Path))
                 .Services.Configure<OrcaOptions>(options => options.Swarm = _swarm))
             .RunAsync(Token);

@@ -71,7 +71,7 @@ public abstract class PanelViewer(string store, params string[] libraries) : IAs
     {
         var (from, to) = (selection.From.ToUnixTimeMilliseconds(), selection.To.ToUnixTimeMilliseconds());
         return body.ToJsonString()
-            .Replace("\"interval\":{\"%autointerval%\":120}", $"\"fixed_interval\":\"{selection.Bucket}\"", StringComparison.Ordinal)
+            .Replace("\"interval\":{\"%autointerval%\":60}", $"\"fixed_interval\":\"{selection.Bucket}\"", StringComparison.Ordinal)
             .Replace("{\"%timefilter%\":true}", $"{{\"gte\":{from},\"lte\":{to}}}", StringComparison.Ordinal)
             .Replace("{\"%timefilter%\":\"min\"}", $"{from}", StringComparison.Ordinal)
             .Replace("{\"%timefilter%\":\"max\"}", $"{to}", StringComparison.Ordinal)
