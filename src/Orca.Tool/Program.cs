@@ -11,6 +11,10 @@ namespace Orca.Tool;
 /// <summary>The <c>orca</c> command.</summary>
 internal static class Program
 {
+    /// <summary>Returns whether a source is a URL or a file of requests, before the options are read.</summary>
+    public static bool IsRequests(string source) =>
+        source.Contains("://", StringComparison.Ordinal) || Path.GetExtension(source) is ".http" or ".rest";
+
     private static Task<int> Main(string[] args)
     {
         if (OpenFiles.RefuseStart() is { } refusal)
@@ -19,8 +23,12 @@ internal static class Program
             return Task.FromResult(ExitCode.BadInput);
         }
 
-        var runsRequests = args is ["run", var source, ..]
-            && (source.Contains("://", StringComparison.Ordinal) || Path.GetExtension(source) is ".http" or ".rest");
+        if (ProfiledJit.Pays(args))
+        {
+            ProfiledJit.Restart();
+        }
+
+        var runsRequests = args is ["run", var source, ..] && IsRequests(source);
         if (!runsRequests)
         {
             // A test may run in this process.

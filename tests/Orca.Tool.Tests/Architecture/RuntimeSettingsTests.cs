@@ -17,5 +17,18 @@ public sealed class RuntimeSettingsTests
         Assert.Equal(1, settings.GetProperty("System.Runtime.TieredCompilation.CallCountingDelayMs").GetInt32());
         Assert.Equal(1000, settings.GetProperty("System.Runtime.TieredCompilation.CallCountThreshold").GetInt32());
         Assert.Equal(0, settings.GetProperty("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit").GetInt32());
+        Assert.False(settings.GetProperty("System.Runtime.TieredPGO").GetBoolean());
     }
+
+    [Theory]
+    [InlineData("run http://localhost/ --rate 1000 --for 30s", false)]
+    [InlineData("run shop.http --rate 3600/h", false)]
+    [InlineData("run http://localhost/ --rate=2000", true)]
+    [InlineData("run shop.http --users 64", true)]
+    [InlineData("find shop.http", true)]
+    [InlineData("run load.cs --users 64", false)]
+    [InlineData("drone --redis localhost", false)]
+    [InlineData("drone --isolation=inprocess", true)]
+    public void Pays_Command_OnlyIfThisProcessCouldSendHeavyLoad(string command, bool pays) =>
+        Assert.Equal(pays, ProfiledJit.Pays(command.Split(' ')));
 }

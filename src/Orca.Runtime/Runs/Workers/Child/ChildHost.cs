@@ -15,6 +15,7 @@ internal sealed record ChildHost(string Dotnet, string Deps, string RuntimeConfi
     [
         ("DOTNET_gcServer", "0"),
         ("DOTNET_gcConcurrent", "1"),
+        ("DOTNET_TieredPGO", "1"),
         ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"),
         ("DOTNET_TC_CallCountingDelayMs", "1"),
 
