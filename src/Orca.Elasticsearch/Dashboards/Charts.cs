@@ -93,6 +93,9 @@ internal sealed record TimeChart(string Id, string Title, string Query, string P
         // OpenSearch has no field type for histograms.
         var merges = server == DashboardServer.Kibana;
         var values = Lines.Index().ToDictionary(each => $"line{each.Index}", each => each.Item.Aggregate(merges));
+
+        // A wide bucket can begin days before the run.
+        values["began"] = new { min = new { field = Time } };
         if (Lines.Any(line => line.IsRate))
         {
             // Each interval has one document of a drone or a scenario, and a second in the warm-up. A filter can select either.

@@ -87,7 +87,8 @@ internal sealed class KibanaDashboards(ElasticsearchOptions options, TimeProvide
             {
                 401 or 403 => "Use credentials that may manage saved objects.",
                 422 => "The dashboards need Kibana 8.11 or later.",
-                _ when _server is null => $"Check the address, {ElasticsearchOptions.Section}:{nameof(ElasticsearchOptions.Kibana)}.",
+                413 => "Let the proxy in front of it accept a body of 1 MB.",
+                _ when _server is null => $"Check the address in --kibana or {ElasticsearchOptions.Section}:Kibana. It ends before /app.",
                 _ => null,
             },
         };

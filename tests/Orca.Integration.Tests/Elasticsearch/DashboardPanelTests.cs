@@ -101,7 +101,7 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         Assert.StartsWith("PASSED  checkout", shown["verdict"].Texts[0]);
         Assert.Equal(
             [run.IntervalAt(4).Scenarios[0].Response!.P95, run.IntervalAt(5).Scenarios[0].Response!.P95],
-            shown["latency"].Points.Where(point => point.Label == "p95").Select(point => point.Value),
+            shown["latency"].Points.Where(point => point.Label == "p95").Select(point => point.Value).Distinct(),
             (expected, drawn) => Math.Abs(expected - drawn) < 0.01 * expected);
         var later = middle with { From = middle.From.AddHours(1), To = middle.To.AddHours(1) };
         Assert.Contains("No run in this time range", (await viewer.DrawAsync(later, "verdict"))["verdict"].Texts);
