@@ -2,14 +2,14 @@
 def name: tostring | explode | map(. + 59) | implode;
 def names: range($size) | name;
 def steady(rate): [{ rate: rate, for: "2s" }];
-def visit(load): { scenarios: { visit: { load: load } } };
+def visit(load): { workload: { load: load } };
 def each(value): [names | { key: ., value: value }] | from_entries;
 
 visit(steady(500)) * (
-  if $input == "scenarios" then { scenarios: (each({ test: "visit", load: steady(500 / $size) }) | del(.k)) } * visit(steady(500 / $size))
-  elif $input == "weights" then { workload: { load: steady(500) }, scenarios: (each({ test: "visit", weight: 1 }) | del(.k)) } * visit(steady(1))
+  if $input == "scenarios" then visit(steady(500 / $size)) + { scenarios: (each({ load: steady(500 / $size) }) | del(.k)) }
+  elif $input == "weights" then { scenarios: each({ weight: 1 }) }
   elif $input == "stages" then visit([names | { rate: 500, for: "\(2000 / $size)ms" }])
-  elif $input == "thresholds" then { thresholds: [range($size) | "visit p95 < \(. + 60)s"] }
+  elif $input == "thresholds" then { thresholds: [range($size) | "k p95 < \(. + 60)s"] }
   elif $input == "wildcards" then
     visit([("early", "late") | { rate: 500, for: "1s", name: . }])
       + { parameters: { endpoints: "\($size)" }, thresholds: [("early", "late") | "*/* p95 < 1m during \(.)"] }
