@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 
 namespace Orca.Tool;
@@ -14,7 +13,10 @@ internal static partial class ProfiledJit
 
     // .NET reads this as 1. The zero tells it from a user's own setting.
     private const string On = "01";
-    private const double HeavyRate = 2_000;
+    private const int HeavyRate = 2_000, HeavyUsers = 16;
+
+    // AT_EXECFN of getauxval(3). The process keeps its name, which that of a link's target would replace.
+    private const nuint StartedPath = 31;
 
     /// <summary>Returns whether a command could send heavy load from this process. A wrong guess only costs CPU time.</summary>
     public static bool Pays(string[] args)
@@ -29,19 +31,16 @@ internal static partial class ProfiledJit
             return false;
         }
 
-        var previous = "";
-        foreach (var word in string.Join('=', args).Split('='))
+        var words = string.Join('=', args).Split('=');
+        if (words.Contains("--redis") || words.Contains("--server"))
         {
-            var isHighRate = previous == "--rate" && double.TryParse(word, CultureInfo.InvariantCulture, out var rate) && rate >= HeavyRate;
-            if (isHighRate || word is "--users" or "--iterations" or "-n" or "--set" or "--live")
-            {
-                return true;
-            }
-
-            previous = word;
+            return false;
         }
 
-        return args is ["find", ..];
+        return args[0] == "find" || words.Contains("--live") || ValueOf("--rate") >= HeavyRate || ValueOf("--users") >= HeavyUsers;
+
+        decimal ValueOf(string option) =>
+            ValueText.TryParseRate(words.SkipWhile(word => word != option).ElementAtOrDefault(1) ?? "0", out var value, out _) ? value : 0;
     }
 
     /// <summary>Replaces this process on Linux, unless the user has made the choice. Otherwise, it returns.</summary>
@@ -65,7 +64,7 @@ internal static partial class ProfiledJit
             Array.ForEach(Directory.GetFiles(Path.GetTempPath(), $"dotnet-diagnostic-{Environment.ProcessId}-*-socket"), File.Delete);
             string?[] arguments = [.. File.ReadAllText("/proc/self/cmdline")[..^1].Split('\0'), null];
             _ = SetVariable(Variable, On, overwrite: 1);
-            _ = Execute(Environment.ProcessPath!, arguments);
+            _ = Execute(GetAuxiliaryValue(StartedPath), arguments);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -76,6 +75,9 @@ internal static partial class ProfiledJit
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int SetVariable(string name, string value, int overwrite);
 
+    [LibraryImport("libc", EntryPoint = "getauxval")]
+    private static partial nuint GetAuxiliaryValue(nuint type);
+
     [LibraryImport("libc", EntryPoint = "execv", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Execute(string path, string?[] arguments);
+    private static partial int Execute(nuint path, string?[] arguments);
 }
