@@ -5,7 +5,7 @@ using Mono.Cecil.Cil;
 namespace Orca.Profile;
 
 /// <summary>Writes methods as the .mibc file that Crossgen2 reads: an assembly whose IL lists them by name and signature.</summary>
-/// <remarks>Crossgen2 skips a method that no longer exists, and the JIT compiles one that is missing. So a stale file only costs time.</remarks>
+/// <remarks>A stale file only costs time: Crossgen2 skips a method that is gone, and the JIT compiles a new one.</remarks>
 internal sealed class MibcWriter : IDisposable
 {
     private readonly DefaultAssemblyResolver _resolver = new();

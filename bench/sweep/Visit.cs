@@ -61,7 +61,8 @@ public sealed class Visit : ILoadTest, ISwarmSetup
     public static string[] Names(int count) =>
         [.. Enumerable.Range(0, count).Select(number => string.Concat($"{number}".Select(digit => (char)(digit - '0' + 'k'))))];
 
-    private static string[] Names(LoadTestContext context, string parameter) => Names(int.Parse(context.Parameters[parameter] ?? "0", null));
+    private static string[] Names(LoadTestContext context, string parameter) =>
+        Names(int.Parse(context.Parameters[parameter] ?? "0", null));
 }
 
 internal sealed record Account(string Name, string Password);

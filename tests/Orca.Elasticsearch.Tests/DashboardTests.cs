@@ -6,7 +6,7 @@ using Orca.TestKit;
 
 namespace Orca.Tests.Elasticsearch;
 
-/// <summary>The files that the servers import. An import checks no panel. DashboardPanelTests runs their searches, and draws them.</summary>
+/// <summary>The files that the servers import. An import checks no panel, so DashboardPanelTests draws them.</summary>
 public sealed partial class DashboardTests
 {
     public static TheoryData<string> Servers => [.. Enum.GetNames<DashboardServer>()];
@@ -38,7 +38,8 @@ public sealed partial class DashboardTests
         var searched = Panels.All.OfType<Chart>().SelectMany(chart => Walk(SearchOf(chart, server)))
             .Where(node => node is JsonValue && node.Parent is JsonObject && node.GetPropertyName() is "field" or "query");
         var listed = Panels.All.OfType<Table>().SelectMany(table => table.Columns.Append(table.Query));
-        var named = searched.Select(node => $"{node}").Concat(listed).SelectMany(text => Field().Matches(text)).Select(field => field.Value);
+        var named = searched.Select(node => $"{node}").Concat(listed)
+            .SelectMany(text => Field().Matches(text)).Select(field => field.Value);
 
         Assert.Superset(new HashSet<string> { "orca.scope", "event.action", "orca.final.values.p95_ms", "error.type" }, named.ToHashSet());
         Faults.None(named.Except(View.Intervals.ListFields().Concat(View.Results.ListFields()).Select(field => field.Name)));
@@ -50,7 +51,8 @@ public sealed partial class DashboardTests
     {
         var query = SearchOf(chart, server)["query"]!;
 
-        Assert.All(["must", "must_not", "filter"], part => Assert.Equal($"%dashboard_context-{part}_clause%", $"{query["bool"]![part]![0]}"));
+        Assert.All(["must", "must_not", "filter"], part =>
+            Assert.Equal($"%dashboard_context-{part}_clause%", $"{query["bool"]![part]![0]}"));
         Assert.Contains("%timefilter%", $"{query}");
     });
 
@@ -74,7 +76,8 @@ public sealed partial class DashboardTests
     {
         var objects = Read(server).ToDictionary(saved => $"{saved["id"]}", saved => saved);
 
-        Assert.All(objects.Values.SelectMany(saved => Items(saved["references"])), to => Assert.Equal($"{to["type"]}", $"{objects[$"{to["id"]}"]["type"]}"));
+        Assert.All(objects.Values.SelectMany(saved => Items(saved["references"])), to =>
+            Assert.Equal($"{to["type"]}", $"{objects[$"{to["id"]}"]["type"]}"));
         Assert.All(Panels.Dashboards.Select(dashboard => objects[dashboard.Id]), saved =>
         {
             var panels = Items(JsonNode.Parse($"{saved["attributes"]!["panelsJSON"]}")).ToList();

@@ -5,7 +5,7 @@ using Subject = (string Name, System.Func<System.Threading.Tasks.Task<Orca.Compa
 namespace Orca.Compare.Rows;
 
 /// <summary>The row on everyday runs: the cost of a whole command, with its start and its report.</summary>
-/// <remarks>The tools of a round share one processor, which they leave mostly idle. They start in turn, so that each start has it alone.</remarks>
+/// <remarks>The tools of a round share one mostly idle processor. They start in turn, so that each start has it alone.</remarks>
 internal static class WholeRows
 {
     private const string K6 = "k6 run --no-usage-report --quiet";
@@ -59,7 +59,8 @@ internal static class WholeRows
                 "url" => TimeAsync($"{orca.Tool} run {Target.Url} --rate {Rate} --for {Seconds}s {reports.Option}"),
                 "file" => TimeAsync($"{orca.Program} {ofProgram}"),
                 "drone" => TimeDroneAsync(orca, ofProgram),
-                "endpoints" => TimeAsync($"{orca.Tool} run {WriteRequests(orca)} --rate {Rate / Endpoints} --for {Seconds}s {reports.Option}"),
+                "endpoints" =>
+                    TimeAsync($"{orca.Tool} run {WriteRequests(orca)} --rate {Rate / Endpoints} --for {Seconds}s {reports.Option}"),
                 _ => throw new ArgumentException($"There is no way '{Way}'. {Comparison.Usage}"),
             });
             var report = await reports.ReadAsync();

@@ -113,7 +113,8 @@ internal sealed class SavedObjects(DashboardServer server)
                     title = panel.Title,
                     embeddableConfig = new { title = panel.Title },
                 });
-                references.Add(new { name = IsKibana ? $"{panel.Id}:{panelRefName}" : panelRefName, type = TypeOf(panel), id = IdOf(panel) });
+                var name = IsKibana ? $"{panel.Id}:{panelRefName}" : panelRefName;
+                references.Add(new { name, type = TypeOf(panel), id = IdOf(panel) });
             }
 
             top += row.Height;

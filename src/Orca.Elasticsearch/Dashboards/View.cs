@@ -18,7 +18,8 @@ internal sealed record View(string Id, string Template = "_component_template/or
     public IEnumerable<(string Name, string Type)> ListFields() =>
         ListFields(JsonNode.Parse(StoreFiles.Read(StoreFiles.Templates))![Template]!["template"]!["mappings"]!, "");
 
-    private static IEnumerable<(string Name, string Type)> ListFields(JsonNode mapping, string path) => mapping["properties"] is JsonObject fields
-        ? fields.SelectMany(field => ListFields(field.Value!, $"{path}.{field.Key}"))
-        : [(path.TrimStart('.'), $"{mapping["type"]}")];
+    private static IEnumerable<(string Name, string Type)> ListFields(JsonNode mapping, string path) =>
+        mapping["properties"] is JsonObject fields
+            ? fields.SelectMany(field => ListFields(field.Value!, $"{path}.{field.Key}"))
+            : [(path.TrimStart('.'), $"{mapping["type"]}")];
 }

@@ -57,7 +57,8 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         Assert.Equal("failed", Assert.Single(await viewer.ListAsync("thresholds", run))["orca.final.result"]);
         Assert.Equal(report.Events.Length, (await viewer.ListAsync("events", run)).Count);
         Assert.Equal(
-            ["GET /broken", "GET /products", "pay"], (await viewer.ListAsync("figures", run)).Select(row => row["orca.final.name"]).Order());
+            ["GET /broken", "GET /products", "pay"],
+            (await viewer.ListAsync("figures", run)).Select(row => row["orca.final.name"]).Order());
     }
 
     [Fact]
@@ -112,8 +113,8 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
     {
         await StoreAsync(new(drones: 1, steps: 1, intervals: 10, runId: _swarm));
         var report = await RunAsync(test => test
-            .Scenario("quick", Load.Rate(10).For(seconds: 2), (user, ct) => user.StepAsync("open", ct => user.Http.GetAsync("/products", ct)))
-            .Scenario("slow", Load.Rate(10).For(seconds: 2), (user, ct) => user.StepAsync("open", ct => user.Http.GetAsync("/products", ct)))
+            .Scenario("quick", Load.Rate(10).For(seconds: 2), OpenAsync)
+            .Scenario("slow", Load.Rate(10).For(seconds: 2), OpenAsync)
             .Plan(plan => plan.WarmUp(TimeSpan.FromSeconds(1))));
         var both = Stored with { Query = $"orca.run.id:(\"{_swarm}\" OR \"{report.RunId}\")" };
 
@@ -123,6 +124,9 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         Assert.Equal(["quick: open", "slow: open"], shown["steps"].Points.Select(point => point.Label).Distinct().Order());
         Assert.Empty(shown["errors"].Points);
         Assert.Contains(warmUp["load"].Points, point => point.Label == "quick: planned");
+
+        static async ValueTask OpenAsync(VirtualUser user, CancellationToken ct) =>
+            await user.StepAsync("open", token => user.Http.GetStringAsync("/products", token));
     }
 
     // The correction has late measurements, which no rate may count.
@@ -132,7 +136,8 @@ public abstract class DashboardPanelTests(PanelViewer viewer)
         var sink = setting.CreateSink();
         await sink.BeginAsync(run.Started with { Swarm = _swarm }, Token);
         var correction = run.IntervalAt(10) with { From = TimeSpan.Zero, To = TimeSpan.FromSeconds(7), Correction = true };
-        await StoreSetting.EndAsync(sink, run.Report() with { Intervals = [.. Enumerable.Range(0, 10).Select(run.IntervalAt), correction] });
+        var intervals = Enumerable.Range(0, 10).Select(run.IntervalAt).Append(correction);
+        await StoreSetting.EndAsync(sink, run.Report() with { Intervals = [.. intervals] });
         await viewer.RefreshAsync();
     }
 

@@ -8,7 +8,7 @@ using Orca.TestKit.Servers;
 
 namespace Orca.Tests.Elasticsearch;
 
-/// <summary>Shows a panel as its server would: it sends the panel's search to a real store, and has Vega's library draw the response.</summary>
+/// <summary>Shows a panel as its server would: a real store answers its search, and Vega's library draws the response.</summary>
 /// <remarks>It starts the store from <c>ORCA_TEST_SERVERS</c>, as <c>tests/long/stores/run</c> does.</remarks>
 public abstract class PanelViewer(string store, params string[] libraries) : IAsyncDisposable
 {
@@ -47,9 +47,11 @@ public abstract class PanelViewer(string store, params string[] libraries) : IAs
         var saved = FindSaved(id);
         var source = JsonNode.Parse($"{saved["attributes"]!["kibanaSavedObjectMeta"]!["searchSourceJSON"]}")!;
         var query = $"({source["query"]!["query"]}) AND {selection.Query}";
-        var body = new { size = 500, _source = false, fields = saved["attributes"]!["columns"], query = new { query_string = new { query } } };
+        var fields = saved["attributes"]!["columns"];
+        var body = new { size = 500, _source = false, fields, query = new { query_string = new { query } } };
         var response = await PostAsync($"{saved["references"]![0]!["id"]}-*/_search", JsonSerializer.SerializeToNode(body));
-        return [.. response["hits"]!["hits"]!.AsArray().Select(hit => hit!["fields"]!.AsObject().ToDictionary(at => at.Key, at => $"{at.Value![0]}"))];
+        var rows = response["hits"]!["hits"]!.AsArray().Select(hit => hit!["fields"]!.AsObject());
+        return [.. rows.Select(row => row.ToDictionary(cell => cell.Key, cell => $"{cell.Value![0]}"))];
     }
 
     public async ValueTask DisposeAsync()

@@ -15,7 +15,7 @@ public sealed class ProfiledJitTests
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only on Linux does the tool replace its process.");
         using var folder = new TempFolder();
         await using var target = await RecordingTarget.StartAsync();
-        string[] arguments = [OrcaProcess.Program, "run", target.Url, "--users", users, "--for", "10m", "--quiet", "--out", "grüße 'a' b"];
+        string[] arguments = [OrcaProcess.Program, "run", target.Url, "--users", users, "--for", "10m", "--quiet", "--out", "ü 'a' b"];
         var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder.Path };
         start.Environment.Remove("DOTNET_TieredPGO");
         using var orca = Process.Start(start)!;
