@@ -1,15 +1,16 @@
 using System.Globalization;
 using Orca.Compare.Tools;
+using Orca.Results;
 using Subject = (string Name, System.Func<System.Threading.Tasks.Task<Orca.Compare.Reading>> RunAsync);
 
 namespace Orca.Compare.Rows;
 
 /// <summary>The row on everyday runs: the cost of a whole command, with its start and its report.</summary>
-/// <remarks>The tools of a round share one mostly idle processor. They start in turn, so that each start has it alone.</remarks>
+/// <remarks>At low rates, the tools of a round share one processor. They start in turn, so that each start has it alone.</remarks>
 internal static class WholeRows
 {
     private const string K6 = "k6 run --no-usage-report --quiet";
-    private const int Endpoints = 100;
+    private const int Endpoints = 100, MostSharedRate = 100;
     private static readonly TimeSpan Stagger = TimeSpan.FromSeconds(4);
 
     public static async Task<IReadOnlyList<Figure>> RunAsync(RowSettings settings)
@@ -26,13 +27,13 @@ internal static class WholeRows
             Subject[] ofBefore = before is null ? [] : [("before", () => run.MeasureAsync(before))];
             Subject[] ofK6 = Yardstick.K6.IsThere ? [("k6", run.MeasureK6Async)] : [];
             Subject[] subjects = [("orca", () => run.MeasureAsync(orca)), .. ofBefore, .. ofK6];
-            var rounds = await Rounds.RunTogetherAsync(settings.Rounds, [.. subjects.Select(InTurn)]);
+            var rounds = run.Rate <= MostSharedRate
+                ? await Rounds.RunTogetherAsync(settings.Rounds, [.. subjects.Select(InTurn)])
+                : await Rounds.RunAsync(settings.Rounds, subjects);
             figures.AddRange(
                 rounds.Beside($"whole.{way}", "cpu", "s", "k6"),
                 rounds.Beside($"whole.{way}", "cpu", "s", "before") with { MostRatio = PairedRows.MostRatio },
-                rounds.Beside($"whole.{way}", "memory", "MB", "k6"),
-                rounds.Beside($"whole.{way}", "p50", "ms", "before"),
-                rounds.Beside($"whole.{way}", "first-second", "ms, p50", "before"));
+                rounds.Beside($"whole.{way}", "memory", "MB", "k6"));
         }
 
         return figures;
@@ -63,10 +64,11 @@ internal static class WholeRows
                     TimeAsync($"{orca.Tool} run {WriteRequests(orca)} --rate {Rate / Endpoints} --for {Seconds}s {reports.Option}"),
                 _ => throw new ArgumentException($"There is no way '{Way}'. {Comparison.Usage}"),
             });
-            var report = await reports.ReadAsync();
-            reading["p50"] = report.Totals.Response!.P50;
-            reading["first-second"] = report.Intervals[0].Total.Response!.P50;
-            return reading;
+
+            // A drone's CPU time doesn't show whether its leader succeeded.
+            return (await reports.ReadAsync()).Verdict == Verdict.Passed
+                ? reading
+                : throw new InvalidOperationException("A run didn't pass.");
         }
 
         private static async Task<Reading> TimeAsync(string line)
