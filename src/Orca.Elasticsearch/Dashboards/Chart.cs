@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace Orca.Elasticsearch.Dashboards;
 
 /// <summary>A search, and a file of Vega or Vega-Lite that draws its response.</summary>
-/// <remarks>The files use only Vega-Lite 4, which OpenSearch Dashboards 2 has. Later versions draw them too.</remarks>
+/// <remarks>The files name an early schema, because a server warns of one that is later than its library.</remarks>
 internal abstract record Chart(string Id, string Title) : Panel(Id, Title)
 {
     protected const string Time = "@timestamp";
