@@ -39,11 +39,16 @@ internal static class WholeRows
         return figures;
     }
 
-    private static Subject InTurn(Subject subject, int turn) => (subject.Name, async () =>
+    private static Subject InTurn(Subject subject, int turn)
     {
-        await Task.Delay(turn * Stagger);
-        return await subject.RunAsync();
-    });
+        return (subject.Name, RunLaterAsync);
+
+        async Task<Reading> RunLaterAsync()
+        {
+            await Task.Delay(turn * Stagger);
+            return await subject.RunAsync();
+        }
+    }
 
     private sealed record Run(Nginx Target, string Way, int Rate, int Seconds)
     {
