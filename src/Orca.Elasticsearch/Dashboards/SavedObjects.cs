@@ -67,7 +67,8 @@ internal sealed class SavedObjects(DashboardServer server)
 
     private string Write(Chart chart)
     {
-        var (title, spec) = ($"Orca: {chart.Title}", chart.Describe(server).ToJsonString(Indented));
+        var title = $"Orca: {chart.Title}";
+        var spec = chart.Describe(server).ToJsonString(Indented);
         return Write("visualization", IdOf(chart), new
         {
             title,
