@@ -75,11 +75,5 @@ internal sealed partial class Laws
 
     // Orca gives up on a request that nobody awaits. Whether that is a timeout depends on how long it had.
     private bool IsLeftToTheEnd(Deed request) => request.Act is Get { Handling: Handling.Forget }
-        && (request.IsCut || request.Ended >= report.RunTime.TotalSeconds + _case.Grace || TimesOutAtStop(request));
-
-    // Orca doesn't see who cancels a request, and a user's stop may do so. Such a cancellation can take half a second to show.
-    private bool TimesOutAtStop(Deed request) => request.HasTimedOut
-        && _reference.Visits.Find(visit => visit.Deeds.Contains(request))!.User is var user
-        && _reference.Visits.Exists(stop => stop.Kind == VisitKind.Stop && stop.User == user
-            && request.Ended >= stop.Began && request.Ended <= stop.Ended + 0.5);
+        && (request.IsCut || request.Ended >= report.RunTime.TotalSeconds + _case.Grace || _reference.TimesOutAtStop(request));
 }

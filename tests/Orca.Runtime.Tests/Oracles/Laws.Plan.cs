@@ -82,7 +82,7 @@ internal sealed partial class Laws
 
         var (reported, most) = (work["endpoints"]!.AsArray().Sum(endpoint => Number(endpoint!["rate"])), _case.Target.Capacity);
         var sent = run.Target.Log.Count(line => _reference.IsMeasured(line.Arrived)) / _reference.Span;
-        Expect(sent < 2 * most || _reference.Span < 3 || reported < 1.5 * most,
+        Expect(sent < 2 * most || _reference.Span < 3 || reported < 1.5 * most || IsUnsureOfBacklog,
             18, "Work that a pause finished counts in a rate", $"{reported} of a capacity of {most}.");
     }
 }

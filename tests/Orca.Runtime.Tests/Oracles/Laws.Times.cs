@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Orca.Results;
 
 namespace Orca.Tests.Oracles;
 
@@ -47,9 +48,19 @@ internal sealed partial class Laws
             var prefix = isWithoutDrone ? "ok." : limit.Statistic[..^name.Length];
             if (Statistics.Contains(name) && FindTimes(limit.Place, prefix) is [_, ..] times)
             {
-                ExpectStatistic("A threshold", limit.Place, prefix, name, result.Value ?? double.NaN, times);
+                var judged = limit is { Place: null, Statistic: "mean" } ? AddCutIterations(times, result) : times;
+                ExpectStatistic("A threshold", limit.Place, prefix, name, result.Value ?? double.NaN, judged);
             }
         }
+    }
+
+    // Law 3: a mean that holds only without the interrupted iterations counts each of them with the grace period.
+    private List<double> AddCutIterations(List<double> times, ThresholdResult result)
+    {
+        var cut = _reference.Iterations.Count(visit => visit.IsCut && _reference.IsMeasured(_reference.DueOf(visit))
+            && visit.Deeds.Exists(deed => deed is { IsCut: true, Act: Get or Call }));
+        List<double> all = [.. times, .. Enumerable.Repeat(1000 * _case.Grace, cut)];
+        return times.Average() < result.Limit && all.Average() >= result.Limit ? all : times;
     }
 
     /// <summary>Returns the times that a statistic is about, or null if the reference doesn't know them.</summary>
@@ -60,7 +71,7 @@ internal sealed partial class Laws
         var hasStartsAsIterations = place is null && script.IsOpen && !AllStarted && script.LogsIn;
         var wasGivenUp = act is Get { Handling: Handling.Forget }
             && _reference.Deeds.Exists(deed => ReferenceEquals(deed.Act, act)
-                && (deed.IsCut || deed.Ended > script.End + _case.Grace || TimesOutAtStop(deed)));
+                && (deed.IsCut || deed.Ended > script.End + _case.Grace || _reference.TimesOutAtStop(deed)));
         return mayThinkDuringRequest || hasStartsAsIterations || wasGivenUp || (prefix == "ok." && script.Forgets)
             ? null
             : _reference.Times(place, onlyOk: prefix == "ok.", onlyActive: prefix == "active.");

@@ -34,6 +34,9 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
 
     private bool HasRowsLeft => !run.Visits.Exists(visit => visit.Thrown is DataFeedExhaustedException);
 
+    // So few times can't always rule out a long tail. The run must then say so.
+    private bool IsUnsureOfBacklog => _reference.Iterations.Count <= 40 && Has("backlog-possible");
+
     private bool IsTargetHealthy =>
         _case.Target with { Latency = 0, Jitter = 0, Caches = false, SetsCookies = false } == new TargetKind { Latency = 0 };
 
@@ -167,19 +170,19 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
     private void RateIsWhatTheTargetFinished()
     {
         var isSteady = script.Load is [RateStage stage] && stage.From == stage.To && _case.Changes.IsEmpty;
+
+        // A request that ends as the test expects has finished, also by a timeout.
+        var hasExpectedTimeouts = script.AllActs.Any(act => act is Allow) && _reference.Deeds.Exists(deed => deed.HasTimedOut);
         if (!isSteady || !IsAlone || !RanToItsEnd || script.AllActs.Any(act => act is Think or Call) || script.LogsIn
-            || _case.Target.DeadFrom < script.End)
+            || _case.Target.DeadFrom < script.End || hasExpectedTimeouts)
         {
             return;
         }
 
         var window = run.Target.Log.Where(line => line.Answered >= _case.WarmUp && line.Answered <= script.End).ToList();
         var backlog = _reference.Iterations.Count(visit => visit.Ended > script.End || visit.HasTimedOut) - _reference.CarriedOver.Count;
-
-        // So few times can't always rule out a long tail. The run must then say so.
-        var isUnsure = _reference.Iterations.Count <= 40 && Findings.Any(finding => finding.Code == "backlog-possible");
         if (_case.Target.Latency + _case.Target.BodyTime > 0.2 || _case.Target.Hangs
-            || backlog < 0.3 * _reference.Iterations.Count || isUnsure)
+            || backlog < 0.3 * _reference.Iterations.Count || IsUnsureOfBacklog)
         {
             return;
         }
@@ -272,7 +275,12 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
 
         var hasWorked = _reference.Finished.Exists(_reference.HasWorked);
         var isComplete = IsAlone && RanToItsEnd && _reference.AllEnded && script.Load[0] is not IterationsStage && !Fails(script.TearDown);
-        Expect(isTooMany || !hasWorked || !isComplete || !report.Thresholds.All(result => result.Passed)
+
+        // A target that refuses every n-th connection can refuse all of one drone's, just as a firewall would.
+        var isDroneRefused = _case.Drones > 1 && _reference.Visits.GroupBy(visit => visit.Drone).Any(drone =>
+            drone.SelectMany(visit => visit.Deeds).Where(deed => deed.Act is Get).ToList() is [_, ..] requests
+            && requests.TrueForAll(request => request.Line?.Status == 0));
+        Expect(isTooMany || isDroneRefused || !hasWorked || !isComplete || !report.Thresholds.All(result => result.Passed)
             || report.Verdict == Verdict.Passed,
             5, "A run fails, though its thresholds hold and cover its failures", Sentence);
     }

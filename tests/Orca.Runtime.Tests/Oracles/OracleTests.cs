@@ -36,6 +36,14 @@ public sealed class OracleTests
     }
 
     [Theory]
+    [InlineData(20309)] // The target refuses every second connection, which are all of one drone.
+    [InlineData(22020)] // Short bursts overload the target, and its pauses let it catch up.
+    [InlineData(22162)] // The test expects the timeouts of a frozen target.
+    [InlineData(22205)] // A mean holds only without the interrupted iterations.
+    [InlineData(22226)] // A request that nobody awaits outlasts a pause and the grace period.
+    [InlineData(23083)] // Only iterations that began in the warm-up pass.
+    [InlineData(23612)] // Another client's timeout ends a forgotten request as its user stops.
+    [InlineData(7017944)] // Arrivals are interrupted in their logins on a narrow link.
     [InlineData(7977963)] // A dead target comes back.
     [InlineData(7978837)] // One drone has no ports, and another is cut off.
     [InlineData(7979128)] // One drone's requests fail quickly.
@@ -103,7 +111,7 @@ public sealed class OracleTests
         var violations = Laws.Check(run, report);
         var relate = drawn.Links.IsEmpty ? Relations.All[seed % Relations.All.Length] : Relations.OneTroubleLess;
         var relation = report.StartTime is null ? null : relate(drawn, report);
-        violations.AddRange(Relations.OtherClients(drawn, report));
+        violations.AddRange(Relations.OtherClients(run, report));
         violations.AddRange(VerdictScript.Check(report));
         return relation is null ? violations : [.. violations, relation];
     }

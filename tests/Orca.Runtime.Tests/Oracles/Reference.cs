@@ -21,6 +21,11 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public List<Visit> CarriedOver =>
         field ??= [.. Iterations.Where(visit => !visit.IsCut && !IsMeasured(DueOf(visit)) && IsMeasured(visit.Ended))];
 
+    private ILookup<long, Visit> Stops => field ??= Visits.Where(visit => visit.Kind == VisitKind.Stop).ToLookup(stop => stop.User);
+
+    private Dictionary<Deed, Visit> Owners =>
+        field ??= Visits.SelectMany(visit => visit.Deeds.Select(deed => (deed, visit))).ToDictionary();
+
     private IEnumerable<Limit> Limits => run.Limits.Where(limit => limit.Scenario == script.Name);
 
     public double Span => LoadTime(0, script.End);
@@ -30,8 +35,9 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
         let start = script.Load.Take(stage.Index).Sum(earlier => earlier.Duration.TotalSeconds)
         select (stage.Item, start, start + stage.Item.Duration.TotalSeconds);
 
-    /// <summary>Gets whether no wait was canceled or timed out.</summary>
-    public bool AllEnded => !Visits.Exists(visit => visit.IsCut) && !Deeds.Exists(deed => deed.HasTimedOut);
+    /// <summary>Gets whether no wait was canceled or timed out. A request that nobody awaits times out after a whole grace.</summary>
+    public bool AllEnded => !Visits.Exists(visit => visit.IsCut) && !Deeds.Exists(
+        deed => deed.HasTimedOut || (deed is { Act: Get { Handling: Handling.Forget }, Status: 0 } && deed.Time >= run.Grace));
 
     /// <summary>Gets the number of users, if it is the same throughout.</summary>
     public int? SteadyUsers => run.Changes.IsEmpty && script.Load is [UsersStage stage] && stage.From == stage.To ? stage.To : null;
@@ -110,6 +116,10 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     /// <summary>Returns whether an iteration failed after the warm-up.</summary>
     public bool FailedInMeasuredTime(Visit visit) =>
         visit.Thrown is not null ? IsMeasured(visit.Ended) : FailuresOf(visit).Any(deed => IsMeasured(deed.Ended));
+
+    /// <summary>Returns whether Orca can take a timeout for a cancellation by the user's stop, which needs up to half a second.</summary>
+    public bool TimesOutAtStop(Deed request) => request.HasTimedOut
+        && Stops[Owners[request].User].Any(stop => request.Ended >= stop.Began && request.Ended <= stop.Ended + 0.5);
 
     /// <summary>Returns whether a threshold counts this very failure.</summary>
     public bool IsCovered(Visit visit, Deed failure) => Limits.Any(limit => limit is { Statistic: "errors", Place: null })

@@ -10,12 +10,13 @@ internal static partial class Relations
     private static readonly string[] OfTheClient = ["connections", "sample", "example"];
 
     /// <summary>Runs a case with the other kinds of client, and returns the first difference that each makes.</summary>
-    public static IEnumerable<Violation> OtherClients(Case run, RunReport report)
+    public static IEnumerable<Violation> OtherClients(OracleRun done, RunReport report)
     {
         // Orca doesn't know the timeout of another client. If that ends a forgotten request as its user stops, it looks like the stop.
-        var mayTimeOutLate = run.Target.FrozenFrom < 1e6
-            && run.Scripts.SelectMany(script => script.AllActs).Any(act => act is Get { Handling: Handling.Forget });
-        var reports = ScriptedClient.Kinds.Where(kind => kind != ClientKind.Own || !mayTimeOutLate)
+        var run = done.Case;
+        var timesOutAtStop = run.Scripts.Select(script => new Reference(run, script, done.Visits)).Any(
+            reference => reference.Deeds.Exists(deed => deed.Act is Get { Handling: Handling.Forget } && reference.TimesOutAtStop(deed)));
+        var reports = ScriptedClient.Kinds.Where(kind => kind != ClientKind.Own || !timesOutAtStop)
             .Select(kind => (Kind: kind, Report: kind == run.Client ? report : new OracleRun(run with { Client = kind }).Run())).ToList();
         return reports.Skip(1).Select(other => Compare(reports[0].Report, other.Report, other.Kind)).OfType<Violation>();
     }

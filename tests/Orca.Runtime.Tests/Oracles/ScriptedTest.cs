@@ -236,6 +236,8 @@ internal sealed class Visit(VisitKind kind, string scenario, VirtualUser user, l
     /// <summary>Gets the user's ID. Read it only after the run, because Orca notices a test that tells its users apart.</summary>
     public long User => user.Id;
 
+    public int Drone { get; } = user.Context.Drone.Index;
+
     public bool IsLockedOut { get; set; }
 
     public long Iteration => iteration;

@@ -130,7 +130,7 @@ internal sealed class FailedWork
     {
         var allowsMore = _limits.Exists(limit => limit.Planned is { InPercent: false } or { Value: > DefaultLimit });
         var allowed = allowsMore ? Math.Min(Work.Survived, Work.Covered) : 0;
-        return (Work.Finished > 0 && Work.Passed + Work.CarriedOk + allowed == 0 && Iterations.Of > excused) || NoRequestSucceeded;
+        return (Work.Finished > 0 && Work.Passed + allowed == 0 && Iterations.Of > excused) || NoRequestSucceeded;
     }
 
     /// <summary>Returns the requests to other hosts, without the endpoints whose errors are within a threshold that held.</summary>
