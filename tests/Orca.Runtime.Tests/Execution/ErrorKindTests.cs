@@ -5,6 +5,17 @@ namespace Orca.Tests.Execution;
 
 public sealed class ErrorKindTests
 {
+    [Theory]
+    [InlineData("Method not found: 'Orca.DataFeed`1<!0> Orca.DataFeed`1.Circular(IEnumerable`1<!0>)'.", true)]
+    [InlineData("Method not found: 'Void Shop.Client.Open()'.", false)]
+    public void GetMessage_MissingMethodInAStaticField_AdvisesARebuildOnlyForOrca(string missing, bool advises)
+    {
+        var message = ErrorKind.GetMessage(new TypeInitializationException("Visit", new MissingMethodException(missing)));
+
+        Assert.StartsWith(missing, message, StringComparison.Ordinal);
+        Assert.Equal(advises, message.EndsWith("build it again with this one.", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void From_Exception_ReturnsItsTypeName() => Assert.Equal("InvalidDataException", ErrorKind.From(new InvalidDataException()));
 

@@ -65,7 +65,9 @@ internal static class ErrorKind
             message = message.Contains(cause.Message, StringComparison.Ordinal) ? message : cause.Message;
         }
 
-        return message;
+        var isRemovedName = exception.GetBaseException() is MissingMemberException or TypeLoadException
+            && message.Contains("Orca.", StringComparison.Ordinal);
+        return isRemovedName ? $"{message} If the test was built with another version of Orca, build it again with this one." : message;
     }
 
     private static bool IsOfOrca(Module module) =>
