@@ -58,10 +58,7 @@ internal sealed partial class Laws
 
     private void NoRunPassesWithoutItsLoad()
     {
-        // What waits in a narrow link looks like what waits in a slow replica. It counts as sent, if the report names the drone.
-        var served = Trouble == Trouble.Narrow && Names("drone-slow", Troubled)
-            ? run.Visits.Count(visit => visit is { Kind: VisitKind.Iteration } or { Kind: VisitKind.Start, IsCut: true })
-            : run.Target.Log.Count(line => line.Path == "/home");
+        var served = run.Target.Log.Count(line => line.Path == "/home");
         var (done, planned) = script.Load[0] is RateStage rate
             ? (served, (double)rate.To * script.End)
             : (run.Visits.Sum(visit => Math.Max(0, Math.Min(visit.Ended, script.End) - Math.Max(0, visit.Began))), PlannedUserTime);
