@@ -41,6 +41,20 @@ public sealed class HostsExampleTests
     }
 
     [Theory]
+    [InlineData(6, Verdict.Invalid, "drone-behind")]
+    [InlineData(60, Verdict.Passed, null)]
+    public void Verdict_ArrivalsWaitInTheNarrowLinkOfOneDrone_IsInvalidUnlessTheyFinish(int grace, Verdict verdict, string? reason)
+    {
+        var shop = Shop(Near, Near, new(0.001, Trouble.Narrow) { At = 2 })
+            .With(script => script with { LogsIn = true, Load = [Load.Rate(9).For(seconds: 14)] });
+
+        var report = Run(shop with { Grace = grace, Timeout = 90, Limits = [] });
+
+        Assert.Equal((verdict, reason), (report.Verdict, report.Reasons.SingleOrDefault()?.Code));
+        Assert.All(report.Reasons, one => Assert.Equal(["d2"], one.Drones));
+    }
+
+    [Theory]
     [InlineData("< 50ms", Verdict.Invalid)]
     [InlineData("< 500ms", Verdict.Passed)]
     public void Threshold_UsersWaitForAThreadOutsideTheirRequests_MustHoldWithThatWait(string limit, Verdict verdict)

@@ -22,34 +22,11 @@ internal sealed class DroneComparison(RunOutcome run)
     /// <summary>The share of their work during which other drones must have worked too.</summary>
     private const double LeastOverlap = 0.75;
 
-    /// <summary>Returns the failures that belong to some drones, the most frequent first.</summary>
-    public List<Concentration> FindFailures()
-    {
-        var places = run.Totals.Measured.SelectMany((all, i) => ListRequestPlaces(all, i).Concat(ListTestPlaces(all, i))).ToList();
-        return
-        [
-            .. from place in places
-               let shares =
-                   run.Peers.Select(drone => new Share(drone, drone.Measured(place.Scenario) is { } own ? place.Count(own) : default))
-               let found = Concentrate(shares, MostChance / places.Count)
-               where found is not null
-               orderby found.Count descending
-               select found with { Where = place.Where, IsWaiting = place.IsWaiting },
-        ];
-    }
+    /// <summary>Gets the failures that belong to some drones, the most frequent first.</summary>
+    public List<Concentration> Failures => field ??= FindFailures();
 
-    /// <summary>
-    /// Returns the slow requests that belong to some drones and that their distance doesn't explain, the most frequent first.
-    /// </summary>
-    /// <param name="drones">The drones to compare.</param>
-    public List<Concentration> FindSlowTimes(List<DroneWork> drones)
-    {
-        var endpoints = run.Totals.Measured.SelectMany((work, scenario) => work.Endpoints
-            .Where(one => one.Value.Times.Max - one.Value.Times.Min > SlowExcess * 1e6).Select(one => (Scenario: scenario, Name: one.Key)))
-            .ToList();
-        return [.. endpoints.Select(one => FindSlowTimes(drones, one.Scenario, one.Name, MostChance / endpoints.Count))
-            .OfType<Concentration>().OrderByDescending(found => found.Count)];
-    }
+    /// <summary>Gets the slow requests of some drones that their distance doesn't explain, the most frequent first.</summary>
+    public List<Concentration> SlowTimes => field ??= FindSlowTimes();
 
     /// <summary>Returns whether the times above some milliseconds belong to some drones, for whatever reason.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -79,6 +56,34 @@ internal sealed class DroneComparison(RunOutcome run)
         var usual = nearest.Requests.MaxBy(http => http.Requests)?.FirstByte.ValueAt(50) / 1e6 ?? 0;
         var least = nearest.Distance + Math.Max(LeastDistance, usual / 2);
         return [.. run.Drones.Where(drone => drone.Distance >= least && drone.Host != nearest.Host)];
+    }
+
+    private List<Concentration> FindFailures()
+    {
+        var places = run.Totals.Measured.SelectMany((all, i) => ListRequestPlaces(all, i).Concat(ListTestPlaces(all, i))).ToList();
+        return
+        [
+            .. from place in places
+               let shares =
+                   run.Peers.Select(drone => new Share(drone, drone.Measured(place.Scenario) is { } own ? place.Count(own) : default))
+               let found = Concentrate(shares, MostChance / places.Count)
+               where found is not null
+               orderby found.Count descending
+               select found with { Where = place.Where, IsWaiting = place.IsWaiting },
+        ];
+    }
+
+    private List<Concentration> FindSlowTimes()
+    {
+        // Failures are often quick, and so is a proxy that answers by itself. Beside them, healthy drones would look slow.
+        var mayDiffer = run.Drones.Exists(drone => !drone.HasNote(ScenarioMeasurement.ProxyNote));
+        var drones = run.Peers.Except(Failures.Where(found => !found.IsWaiting).SelectMany(found => found.Drones))
+            .Where(drone => !drone.NeverConnected && !(mayDiffer && drone.HasNote(ScenarioMeasurement.ProxyNote))).ToList();
+        var endpoints = run.Totals.Measured.SelectMany((work, scenario) => work.Endpoints
+            .Where(one => one.Value.Times.Max - one.Value.Times.Min > SlowExcess * 1e6).Select(one => (Scenario: scenario, Name: one.Key)))
+            .ToList();
+        return [.. endpoints.Select(one => FindSlowTimes(drones, one.Scenario, one.Name, MostChance / endpoints.Count))
+            .OfType<Concentration>().OrderByDescending(found => found.Count)];
     }
 
     private Concentration? FindSlowTimes(List<DroneWork> compared, int scenario, string name, double chance)

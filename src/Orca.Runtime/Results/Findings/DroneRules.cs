@@ -31,18 +31,13 @@ internal static class DroneRules
         }
 
         var comparison = new DroneComparison(run);
-        var failures = comparison.FindFailures().ToLookup(found => found.IsWaiting);
-
-        // Failures are often quick, and so is a proxy that answers by itself. Beside them, healthy drones would look slow.
-        var mayDiffer = run.Drones.Exists(drone => !drone.HasNote(ScenarioMeasurement.ProxyNote));
-        var alike = run.Peers.Except(failures[false].SelectMany(found => found.Drones))
-            .Where(drone => !drone.NeverConnected && !(mayDiffer && drone.HasNote(ScenarioMeasurement.ProxyNote))).ToList();
+        var failures = comparison.Failures.ToLookup(found => found.IsWaiting);
         IEnumerable<DroneTrouble?> troubles =
         [
             .. FindCutOff(run),
             .. failures[false].Select(found =>
                 new FailingDrones(found, "drone-failures", Severity.Note) { Advice = Qualify(CheckDrone, found) }),
-            .. comparison.FindSlowTimes(alike).Select(found => new SlowDrones(found) { Advice = Qualify(CheckLink, found) }),
+            .. comparison.SlowTimes.Select(found => new SlowDrones(found) { Advice = Qualify(CheckLink, found) }),
             .. failures[true].Select(found =>
                 new FailingDrones(found, "drone-slow", Severity.Note) { Advice = Qualify(CheckLink, found) }),
             FindFar(run, comparison),
@@ -91,6 +86,20 @@ internal static class DroneRules
             Advice = AdviseOnLocalhost(run, drones) ?? AdviseOnConnection(first.Check.Kind),
         };
     }
+
+    /// <summary>Names the slow drones on which so many arrivals were interrupted that the run can't pass.</summary>
+    public static IEnumerable<RunFinding> DronesMustKeepUp(Judgement judged) =>
+        from held in judged.Held
+        let names = DroneWork.NamesOf(held.Drones)
+        let text = $"{Capitalize(Names(names))} fell behind: {Figures.Count((long)held.Load.Iterations, "arrival")} of "
+            + $"'{held.Load.Scenario}' ({Figures.Percent(held.Load.Share)}) didn't finish there, and may never have reached the target."
+        select new PlainFinding("drone-behind", Severity.Invalid, text)
+        {
+            Scenario = held.Load.Scenario,
+            Drones = names,
+            Cause = InvalidCause.Generator,
+            Advice = CheckLink,
+        };
 
     /// <summary>Names lost drones, also if little load is missing. If all are lost, the reason of the abort says so.</summary>
     public static IEnumerable<RunFinding> NameLostDrones(RunOutcome run)

@@ -72,6 +72,7 @@ internal static class FindingRules
         .. PartRules.PartsMustSucceed(run, judged),
         .. UnmeasuredRules.TargetMustGetRequests(run),
         .. UnmeasuredRules.RequestsMustBeSeen(run),
+        .. DroneRules.DronesMustKeepUp(judged),
         .. DroneRules.AllDronesShouldConnect(run),
         .. DroneRules.DronesShouldTakeOneWay(run),
         .. DroneRules.NameLostDrones(run),

@@ -18,6 +18,7 @@ internal sealed class Judgement
             .. Rules.Check(run).Select(one => Weigh(run, one)),
             .. Thresholds.Where(one => Rules.Counts(run, one)),
         ];
+        Held = HeldArrivals.Find(run).FindAll(held => VerdictRule.IsMissing(held.Load, run.Plan.Limits));
         Facts = new()
         {
             Broken = [.. Violations.Select(one => one.Facts).OfType<ViolatedLimit>()],
@@ -31,6 +32,9 @@ internal sealed class Judgement
     public List<Violation> Thresholds { get; }
 
     public List<Violation> Violations { get; }
+
+    /// <summary>Gets the arrivals that slow drones held up, where they are as many as count as missing load.</summary>
+    public List<HeldArrivals> Held { get; }
 
     public VerdictFacts Facts { get; }
 
@@ -85,7 +89,7 @@ internal sealed class Judgement
         return one with { Facts = facts, Trouble = VerdictRule.FindTrouble(facts, run.Plan.Limits) };
     }
 
-    private static IEnumerable<string> FindIncidents(RunOutcome run)
+    private IEnumerable<string> FindIncidents(RunOutcome run)
     {
         (string Code, bool HasHappened)[] incidents =
         [
@@ -93,6 +97,7 @@ internal sealed class Judgement
             ("drones-gave-up", run.Ending.GaveUp.Count > 0),
             ("drone-unreachable", run.Unreachable.Count > 0),
             ("drone-lost", run.CutOff.Exists(drone => drone.HasLostRequests)),
+            ("drone-behind", Held.Count > 0),
             ("token-missing", run.Judged.Swarm.Tokens?.Lapsed > 0),
             ("target-unused", UnseenTarget.WasMissed(run)),
             ("target-silent", UnseenTarget.WasSilent(run)),
