@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -171,6 +172,10 @@ internal static class FrameCodec
     private const int HeaderLength = 5;
     private const int LongestBody = 256 * 1024 * 1024;
 
+    // Escapes would triple the size of users' texts.
+    private static readonly FrameJsonContext Context =
+        new(new(FrameJsonContext.Default.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+
     public static ReadOnlyMemory<byte> Encode(FrameKind kind, ReadOnlySpan<byte> body)
     {
         var frame = new byte[HeaderLength + body.Length];
@@ -218,7 +223,7 @@ internal static class FrameCodec
             ? length
             : throw new InvalidDataException($"A frame has the invalid length {BinaryPrimitives.ReadInt32LittleEndian(header)}.");
 
-    private static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)FrameJsonContext.Default.GetTypeInfo(typeof(T))!;
+    private static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)Context.GetTypeInfo(typeof(T))!;
 }
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
