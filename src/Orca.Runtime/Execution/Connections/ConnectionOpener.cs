@@ -59,7 +59,8 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
 
         try
         {
-            return (await OpenAndTimeAsync(context, ct)).GetStream();
+            var usesTls = !isProxy && request.RequestUri!.Scheme is "https" or "wss";
+            return (await OpenAndTimeAsync(context, usesTls, ct)).GetStream();
         }
         catch (SocketException e) when (isProxy && LimitErrors.FindKind(e) is null)
         {
@@ -67,12 +68,12 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         }
     }
 
-    private async ValueTask<Attempt> OpenAndTimeAsync(SocketsHttpConnectionContext context, CancellationToken ct)
+    private async ValueTask<Attempt> OpenAndTimeAsync(SocketsHttpConnectionContext context, bool usesTls, CancellationToken ct)
     {
         var (host, port, began) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port, time.GetTimestamp());
         if (connections.Routes.SocketFor(host, port) is { } path)
         {
-            var local = await OpenUnixSocketAsync(path, ct);
+            var local = await OpenUnixSocketAsync(path, usesTls, ct);
             ByRequest.AddOrUpdate(context.InitialRequestMessage, new(began, null, time.GetTimestamp()));
             return new(local);
         }
@@ -80,7 +81,7 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         var known = connections.Routes.AddressesFor(host, port) ?? hosts;
         var addresses = await known.GetAsync(host, ct);
         long? resolved = IPAddress.IsValid(host) || known != hosts ? null : time.GetTimestamp();
-        var search = new AddressSearch(time, (address, token) => OpenTcpAsync(new(address, port), token));
+        var search = new AddressSearch(time, (address, token) => OpenTcpAsync(new(address, port), usesTls, token));
         var attempt = await (known.HasConnected(host) ? search.InTurnAsync(addresses, ct) : search.RaceAsync(addresses, ct));
         if (attempt.Stream is not null)
         {
@@ -91,11 +92,11 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         return attempt;
     }
 
-    private async ValueTask<Stream> OpenUnixSocketAsync(string path, CancellationToken ct)
+    private async ValueTask<Stream> OpenUnixSocketAsync(string path, bool usesTls, CancellationToken ct)
     {
         try
         {
-            return (await OpenAsync(new UnixDomainSocketEndPoint(path), source: null, ct)).GetStream();
+            return (await OpenAsync(new UnixDomainSocketEndPoint(path), source: null, usesTls, ct)).GetStream();
         }
         catch (SocketException e) when (e.SocketErrorCode != SocketError.TooManyOpenSockets)
         {
@@ -106,11 +107,11 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         }
     }
 
-    private async ValueTask<Attempt> OpenTcpAsync(IPEndPoint address, CancellationToken ct)
+    private async ValueTask<Attempt> OpenTcpAsync(IPEndPoint address, bool usesTls, CancellationToken ct)
     {
         try
         {
-            return await OpenAsync(address, connections.Routes.NextSource(address), ct);
+            return await OpenAsync(address, connections.Routes.NextSource(address), usesTls, ct);
         }
         catch (SocketException e)
         {
@@ -118,8 +119,10 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         }
     }
 
-    private ValueTask<Attempt> OpenAsync(EndPoint address, IPAddress? source, CancellationToken ct) =>
-        connections.UsesReactor ? ReactorStream.ConnectAsync(Reactor.Next(), address, source, ct) : OpenSocketAsync(address, source, ct);
+    private ValueTask<Attempt> OpenAsync(EndPoint address, IPAddress? source, bool usesTls, CancellationToken ct) =>
+        connections.UsesReactor
+            ? ReactorStream.ConnectAsync(Reactor.Next(), address, source, usesTls, ct)
+            : OpenSocketAsync(address, source, ct);
 
     private static async ValueTask<Attempt> OpenSocketAsync(EndPoint address, IPAddress? source, CancellationToken ct)
     {
@@ -143,6 +146,8 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
         var opening = ByRequest.GetValue(request, static _ => new(0, null, 0));
         (opening.Ended, opening.HasTls) = (time.GetTimestamp(), stream is SslStream);
         connections.Opened(opening);
+        var socket = FindSocket(stream);
+        socket?.EndHandshake();
         if (context.NegotiatedHttpVersion.Major > 1)
         {
             ImmutableInterlocked.Update(ref _lastHttp2, last => last.SetItem(HostOf(request), opening));
@@ -154,7 +159,7 @@ internal sealed class ConnectionOpener(TimeProvider time, HostAddresses hosts, H
             return new(stream);
         }
 
-        var clock = FindSocket(stream)?.StartClock(time);
+        var clock = socket?.StartClock(time);
         return new(new SingleSendStream(stream, connections.KeepAliveOf(request.RequestUri!), time) { Clock = clock });
     }
 

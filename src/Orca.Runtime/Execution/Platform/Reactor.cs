@@ -44,6 +44,7 @@ internal sealed class Reactor
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _stages = new();
     private readonly Queue<IThreadPoolWorkItem> _arrived = new();
     private readonly Queue<IThreadPoolWorkItem> _ready = new();
+    private readonly HandshakeQueue _handshakes = new();
     private readonly SemaphoreSlim _call = new(0);
     private readonly Lock _lock = new();
     private readonly ReactorWatch _watch;
@@ -145,7 +146,19 @@ internal sealed class Reactor
     public void ExpectMore() => _hasMore = true;
 
     /// <summary>Runs an operation that an event has ended. Only the thread that leads calls this.</summary>
-    public void Ready(IThreadPoolWorkItem operation) => _arrived.Enqueue(operation);
+    /// <param name="operation">The operation.</param>
+    /// <param name="handshakeSince">When its connection was opened, if the TLS handshake hasn't ended; otherwise 0.</param>
+    public void Ready(IThreadPoolWorkItem operation, long handshakeSince)
+    {
+        if (handshakeSince == 0)
+        {
+            _arrived.Enqueue(operation);
+        }
+        else
+        {
+            _handshakes.Add(operation, handshakeSince);
+        }
+    }
 
     /// <summary>Runs work after the responses that have arrived, so that new requests find their connections free. Thread-safe.</summary>
     public void Post(IThreadPoolWorkItem work)
@@ -267,7 +280,10 @@ internal sealed class Reactor
         work = null;
         if (_ready.Count == 0)
         {
-            TakeWork();
+            if (_handshakes.IsEmpty || !_handshakes.TryTake(now, out work))
+            {
+                TakeWork(now);
+            }
         }
         else if (now >= _pollAt)
         {
@@ -281,7 +297,7 @@ internal sealed class Reactor
         return work is not null;
     }
 
-    private void TakeWork()
+    private void TakeWork(long now)
     {
         var polls = !_hasDeferred || ++_stagesInARow > MaxStagesInARow;
         if (polls)
@@ -291,9 +307,17 @@ internal sealed class Reactor
         }
 
         _hasDeferred = false;
-        while (_stages.TryDequeue(out var work) || (polls && _posted.TryDequeue(out work)))
+        while (_stages.TryDequeue(out var work) || (polls && !_handshakes.IsFull && _posted.TryDequeue(out work)))
         {
-            _ready.Enqueue(work);
+            // The drone's own delay includes the wait of a new connection.
+            if (work is SchedulingProbe && !_handshakes.IsEmpty)
+            {
+                _handshakes.Add(work, now);
+            }
+            else
+            {
+                _ready.Enqueue(work);
+            }
         }
     }
 
@@ -301,7 +325,7 @@ internal sealed class Reactor
     {
         // In this order: either this thread sees the posted work, or the thread that posts sees that it sleeps.
         Interlocked.Exchange(ref _sleeps, 1);
-        var count = _epoll.Wait(blocks: _ready.Count == 0 && _posted.IsEmpty && _stages.IsEmpty);
+        var count = _epoll.Wait(blocks: _ready.Count == 0 && _posted.IsEmpty && _stages.IsEmpty && _handshakes.IsEmpty);
         Volatile.Write(ref _sleeps, 0);
         _pollAt = long.MaxValue;
         for (var i = 0; i < count; i++)

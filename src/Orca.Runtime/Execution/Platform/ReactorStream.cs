@@ -35,6 +35,7 @@ internal sealed class ReactorStream : ForwardStream
     private SocketException? _refusal;
     private ArrivalClock? _clock;
     private ArraySegment<byte> _ahead;
+    private long _handshakeSince;
     private int _readsInARow;
     private bool _mayHaveData;
     private bool _hasEnded;
@@ -54,12 +55,14 @@ internal sealed class ReactorStream : ForwardStream
 
     public override bool CanWrite => !_isDisposed;
 
-    public static async ValueTask<Attempt> ConnectAsync(Reactor reactor, EndPoint address, IPAddress? source, CancellationToken ct)
+    /// <summary>Connects. With TLS, its events wait in the <see cref="HandshakeQueue"/> until <see cref="EndHandshake"/>.</summary>
+    public static async ValueTask<Attempt> ConnectAsync(
+        Reactor reactor, EndPoint address, IPAddress? source, bool usesTls, CancellationToken ct)
     {
         var plain = address is IPEndPoint { Address.IsIPv4MappedToIPv6: true } ip
             ? new IPEndPoint(ip.Address.MapToIPv4(), ip.Port)
             : address;
-        var stream = new ReactorStream(reactor, plain, source);
+        var stream = new ReactorStream(reactor, plain, source) { _handshakeSince = usesTls ? TimeProvider.System.GetTimestamp() : 0 };
         try
         {
             // In this order, because epoll reports a socket as hung up until it begins to connect.
@@ -81,6 +84,8 @@ internal sealed class ReactorStream : ForwardStream
         await stream.DisposeAsync();
         return Attempt.Refused(refusal);
     }
+
+    public void EndHandshake() => Volatile.Write(ref _handshakeSince, 0);
 
     /// <summary>Begins to note when bytes arrive. Returns null if the kernel can't tell.</summary>
     public ArrivalClock? StartClock(TimeProvider time)
@@ -122,12 +127,12 @@ internal sealed class ReactorStream : ForwardStream
             // System calls in a row keep the kernel's code in the processor's caches.
             if (_read.IsWaiting && (_read.Early ??= Try(_read)) is not null)
             {
-                _reactor.Ready(_read);
+                _reactor.Ready(_read, _handshakeSince);
             }
 
             if (_write.IsWaiting && events != SocketEvents.Readable)
             {
-                _reactor.Ready(_write);
+                _reactor.Ready(_write, _handshakeSince);
             }
         }
     }

@@ -29,7 +29,7 @@ public sealed class ArrivalClockTests : IAsyncLifetime
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         _reactor = new();
-        _stream = (ReactorStream)(await ReactorStream.ConnectAsync(_reactor, listener.LocalEndpoint, null, Ct)).GetStream();
+        _stream = (ReactorStream)(await ReactorStream.ConnectAsync(_reactor, listener.LocalEndpoint, null, false, Ct)).GetStream();
         _peer = await listener.AcceptSocketAsync(Ct);
         _peer.NoDelay = true;
         _clock = Assert.IsType<ArrivalClock>(_stream.StartClock(_time));

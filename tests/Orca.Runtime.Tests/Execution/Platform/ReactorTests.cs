@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
@@ -72,6 +73,29 @@ public sealed class ReactorTests : IDisposable
     }
 
     [Fact]
+    public async Task Read_HandshakesAndAResponseArriveTogether_RunsTheResponseAndThenTheOldestConnectionFirst()
+    {
+        await using Stream first = await ConnectAsync(usesTls: true), second = await ConnectAsync(usesTls: true);
+        await using var open = await ConnectAsync(usesTls: true);
+        using Socket ofFirst = await _listener.AcceptSocketAsync(Ct), ofSecond = await _listener.AcceptSocketAsync(Ct);
+        using var ofOpen = await _listener.AcceptSocketAsync(Ct);
+        ((ReactorStream)open).EndHandshake();
+        ConcurrentQueue<string> order = [];
+        Task[] reads = [ReadAsync(first, "first"), ReadAsync(second, "second"), ReadAsync(open, "response")];
+
+        RunTogether(() => Array.ForEach([ofSecond, ofFirst, ofOpen], peer => peer.Send(new byte[1])));
+
+        await Task.WhenAll(reads);
+        Assert.Equal(["response", "first", "second"], order);
+
+        async Task ReadAsync(Stream stream, string name)
+        {
+            await stream.ReadExactlyAsync(new byte[1], Ct).ConfigureAwait(false);
+            order.Enqueue(name);
+        }
+    }
+
+    [Fact]
     public async Task Post_MoreUsersBlockThanItHasThreads_RunsTheRestOnTheThreadPool()
     {
         var release = new TaskCompletionSource();
@@ -115,8 +139,8 @@ public sealed class ReactorTests : IDisposable
         Assert.Equal(1, _reactor.StreamCount);
     }
 
-    private async Task<Stream> ConnectAsync() =>
-        (await ReactorStream.ConnectAsync(_reactor, (IPEndPoint)_listener.LocalEndpoint, null, Ct)).GetStream();
+    private async Task<Stream> ConnectAsync(bool usesTls = false) =>
+        (await ReactorStream.ConnectAsync(_reactor, (IPEndPoint)_listener.LocalEndpoint, null, usesTls, Ct)).GetStream();
 
     // Posted from the reactor, all are there when it next looks.
     private void RunTogether(params Action[] users) =>

@@ -265,6 +265,6 @@ public abstract class SocketStreamTests : IDisposable
         }
 
         protected override async ValueTask<Stream> ConnectAsync(IPEndPoint address) =>
-            (await ReactorStream.ConnectAsync(Reactor.Next(), address, null, Limit)).GetStream();
+            (await ReactorStream.ConnectAsync(Reactor.Next(), address, null, usesTls: false, Limit)).GetStream();
     }
 }
