@@ -54,6 +54,21 @@ public sealed class HostsExampleTests
         Assert.All(report.Reasons, one => Assert.Equal(["d2"], one.Drones));
     }
 
+    [Fact]
+    public void Verdict_TheGraceCutsArrivalsAlikeOnASlowDroneAndTheOthers_Passes()
+    {
+        var shop = Shop(Near, Near, new(0.001) { Delay = 0.12 }).With(script => script with
+        {
+            Load = [Load.Rate(45).For(seconds: 10)],
+            Acts = [new Get("/home", Handling.Ensure), new Get("/export", Handling.Ensure)],
+        });
+
+        var report = Run(shop with { Target = new() { SlowPath = "/export", OutlierEvery = 1, Outlier = 3 }, Grace = 2 });
+
+        Assert.Equal(Verdict.Passed, report.Verdict);
+        Assert.Superset(new HashSet<string?> { "drone-slow", "grace-cut" }, report.Remarks.Select(remark => remark.Code).ToHashSet());
+    }
+
     [Theory]
     [InlineData("< 50ms", Verdict.Invalid)]
     [InlineData("< 500ms", Verdict.Passed)]

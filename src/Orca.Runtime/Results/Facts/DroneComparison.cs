@@ -69,7 +69,7 @@ internal sealed class DroneComparison(RunOutcome run)
                let found = Concentrate(shares, MostChance / places.Count)
                where found is not null
                orderby found.Count descending
-               select found with { Where = place.Where, IsWaiting = place.IsWaiting },
+               select found with { Where = place.Where, Scenario = place.Scenario, IsWaiting = place.IsWaiting },
         ];
     }
 
@@ -113,6 +113,7 @@ internal sealed class DroneComparison(RunOutcome run)
         return found with
         {
             Where = $" to {name}",
+            Scenario = scenario,
             Times = (ValueAt(sides[true], 100 - (50.0 * found.Count / found.Of)), ValueAt(sides[false], 50)),
         };
 
@@ -256,6 +257,8 @@ internal sealed record Concentration(List<DroneWork> Drones, long Count, long Of
 {
     /// <summary>Gets the words that follow their name, such as <c> of GET /home</c>.</summary>
     public string Where { get; init; } = "";
+
+    public int Scenario { get; init; }
 
     /// <summary>Gets whether most of their events in that place are bad.</summary>
     public bool IsMajority => 2 * Count > Of;

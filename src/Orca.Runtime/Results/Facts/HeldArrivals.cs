@@ -1,9 +1,12 @@
+using Orca.Measurement;
+using Orca.Plans;
+
 namespace Orca.Results.Facts;
 
 /// <summary>Arrivals that the end of the run interrupted on drones whose requests took far longer than those of the others.</summary>
 /// <remarks>The other drones show that the target answered. So these requests may have stayed in a narrow link.</remarks>
 /// <param name="Drones">Those drones.</param>
-/// <param name="Load">The arrivals, as a part of all that their scenario started.</param>
+/// <param name="Load">The arrivals, without as many as the end interrupted on the other drones too.</param>
 internal sealed record HeldArrivals(List<DroneWork> Drones, LoadShortfall Load)
 {
     public static List<HeldArrivals> Find(RunOutcome run)
@@ -14,19 +17,28 @@ internal sealed record HeldArrivals(List<DroneWork> Drones, LoadShortfall Load)
             return [];
         }
 
-        var slow = new Lazy<List<DroneWork>>(() => [.. new DroneComparison(run).SlowTimes.SelectMany(found => found.Drones).Distinct()]);
+        var comparison = new DroneComparison(run);
         return
         [
-            .. from scenario in run.Totals.Measured.Index()
-               let load = run.Judged.GetLoad(scenario.Index)
-               where load.ArrivalsStarted > 0 && scenario.Item.Interrupted > 0
-               let drones = slow.Value.FindAll(drone => Count(drone, scenario.Index) > 0)
-               where drones.Count > 0
-               let count = drones.Sum(drone => Count(drone, scenario.Index))
-               select new HeldArrivals(drones, new(load.Name, ShortfallKind.Arrivals, (double)count / scenario.Item.Started, count)),
+            .. from scenario in run.Plan.Scenarios.Index()
+               where scenario.Item.Load[^1] is RateStage && run.Totals.Measured[scenario.Index].Interrupted > 0
+               let slow = comparison.SlowTimes.Where(found => found.Scenario == scenario.Index).SelectMany(found => found.Drones)
+               let held = Find(run, scenario.Index, [.. slow.Distinct()])
+               where held.Load.Iterations > 0
+               select held,
         ];
+    }
 
-        static long Count(DroneWork drone, int scenario) =>
-            drone.Measured(scenario) is { } work ? work.Interrupted - work.InterruptedThinking : 0;
+    private static HeldArrivals Find(RunOutcome run, int scenario, List<DroneWork> slow)
+    {
+        var (own, others, load) = (Count(slow), Count(run.Peers.Except(slow)), run.Judged.GetLoad(scenario));
+        var excess = Math.Floor(own.Count - (own.Of * others.Share));
+        return new(slow, new(load.Name, ShortfallKind.Arrivals, excess / Math.Max(excess, load.ArrivalsStarted), excess));
+
+        Tally Count(IEnumerable<DroneWork> drones)
+        {
+            var parts = drones.Select(drone => drone.Measured(scenario)).OfType<ScenarioMeasurement>().ToList();
+            return new(parts.Sum(work => work.Interrupted - work.InterruptedThinking), parts.Sum(work => work.Started));
+        }
     }
 }
