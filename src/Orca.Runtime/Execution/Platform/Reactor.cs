@@ -124,8 +124,7 @@ internal sealed class Reactor
         if (_current is { IsBusy: true } reactor)
         {
             reactor._hasDeferred = true;
-            reactor._stages.Enqueue(stage);
-            reactor.Wake();
+            reactor.Resume(stage);
         }
         else
         {
@@ -164,6 +163,13 @@ internal sealed class Reactor
     public void Post(IThreadPoolWorkItem work)
     {
         _posted.Enqueue(work);
+        Wake();
+    }
+
+    /// <summary>Runs more of a request, such as its cancellation. Handshakes can't hold that up. Thread-safe.</summary>
+    public void Resume(IThreadPoolWorkItem operation)
+    {
+        _stages.Enqueue(operation);
         Wake();
     }
 

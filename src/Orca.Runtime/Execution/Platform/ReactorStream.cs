@@ -152,7 +152,7 @@ internal sealed class ReactorStream : ForwardStream
             {
                 if (operation.IsWaiting)
                 {
-                    _reactor.Post(operation);
+                    _reactor.Resume(operation);
                 }
             }
         }
@@ -183,7 +183,7 @@ internal sealed class ReactorStream : ForwardStream
             operation.BeginWait();
             if (givesWay)
             {
-                _reactor.Post(operation);
+                _reactor.Resume(operation);
             }
 
             return null;
@@ -381,6 +381,6 @@ internal sealed class ReactorStream : ForwardStream
 
         public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) => _task.OnCompleted(continuation, state, token, flags);
 
-        private void Post() => stream._reactor.Post(this);
+        private void Post() => stream._reactor.Resume(this);
     }
 }
