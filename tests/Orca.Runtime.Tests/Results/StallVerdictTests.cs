@@ -36,6 +36,20 @@ public sealed class StallVerdictTests
         Assert.All(report.Thresholds, threshold => Assert.Equal(verdict == Verdict.Invalid, threshold.Undecided));
     }
 
+    [Theory]
+    [InlineData(250, 3, Verdict.Failed)]
+    [InlineData(250, 12, Verdict.Invalid)]
+    [InlineData(5, 3, Verdict.Invalid)]
+    public void Judge_SomeProbesOfAShortRunWaited_DoubtsOnlyWhatTheyCanExplain(int slow, int waited, Verdict verdict)
+    {
+        var limit = Thresholds.That("pay p99 < 40ms", new(StatisticKind.Percentile, 99), "<", 40);
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 50, 5)) with { Thresholds = [limit] });
+
+        run.Drones[0].Iterate(250 - slow, 20).Iterate(slow, 60).SchedulingDelay(250 - waited, 0.2).SchedulingDelay(waited, 15);
+
+        Assert.Equal(verdict, run.Finish(5).Verdict);
+    }
+
     private static RunReport Run(int seconds, int dropped, double time, double stall, params Threshold[] thresholds)
     {
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 20, seconds) with { MaxUsers = 5 }) with { Thresholds = [.. thresholds] });

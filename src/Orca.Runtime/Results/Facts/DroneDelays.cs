@@ -12,6 +12,9 @@ internal sealed class DroneDelays
 {
     public const string NoRowLeft = nameof(DataFeedExhaustedException);
 
+    /// <summary>So many samples can meet a stall by chance, however short it is.</summary>
+    public const int FewSamples = 10;
+
     public static readonly Advice RampUsers =
         new("ramp-users", "Users that start at once wait for each other. Ramp them up, or run more drones.");
 
@@ -87,9 +90,8 @@ internal sealed class DroneDelays
     /// <param name="withEarlyWork">Whether the delays before the measured time count too.</param>
     public GeneratorDelay Measure(ScenarioMeasurement work, double time, double share = UsualShare, bool withEarlyWork = false)
     {
-        var percentile = 100 * (1 - Math.Clamp(share, 0, UsualShare));
         var usual = _members.Select(member => member.SchedulingDelay).Append(work.Lateness).Append(MergeWaits(work))
-            .Max(delays => delays.ValueAt(percentile));
+            .Max(delays => delays.ValueAt(100 * (1 - Math.Clamp(share, 0, MostShare(delays)))));
         var early = _members.Where(_ => withEarlyWork).Select(FindEarlyDelay).DefaultIfEmpty().Max();
 
         // A plan that allows longer delays doesn't want a saturated drone to count either.
@@ -97,6 +99,9 @@ internal sealed class DroneDelays
         var cpu = _members.Select(member => member.Newest!.Health).Where(health => countsCpu && !health.SharesProcess)
             .Select(health => Math.Min(1, health.ProcessorShare)).DefaultIfEmpty().Max();
         return new(cpu, TimeStatistics.Milliseconds(Math.Max(usual, early)), time);
+
+        // The p99 of a short run is one of its three longest delays, which can't have slowed much of its work.
+        static double MostShare(Histogram delays) => Math.Max(UsualShare, FewSamples / Math.Max(1.0, delays.Count));
     }
 
     /// <summary>Returns whether a drone's CPUs were saturated, and its delay was a notable part of the iterations' time.</summary>

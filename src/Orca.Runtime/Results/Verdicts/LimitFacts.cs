@@ -10,9 +10,6 @@ namespace Orca.Results.Verdicts;
 /// <summary>Collects what the <see cref="VerdictRule"/> must know of one violation. Times are in milliseconds.</summary>
 internal sealed class LimitFacts(RunOutcome run, Violation one)
 {
-    /// <summary>So many samples can meet a stall by chance, however short it is.</summary>
-    private const int FewSamples = 10;
-
     private readonly RunOutcome _place = one.Planned?.Location is { } location ? run.In(location) : run;
     private readonly ScenarioMeasurement _set = one.FindSet(run);
     private readonly CountedFailures _failures = new(run, one);
@@ -161,7 +158,7 @@ internal sealed class LimitFacts(RunOutcome run, Violation one)
         // The probe samples time, and so much work can have been done in the little time that it takes at the run's highest rate.
         var perIteration = Math.Max(1, (one.Result?.Times ?? 0) / Math.Max(1.0, _set.Started));
         var atHighestRate = FindHighestRate() * (run.Ending.RunTime - run.Plan.WarmUp).TotalSeconds;
-        var share = (excess - FewSamples) / (perIteration * Math.Max(1, Math.Max(_set.Started, atHighestRate)));
+        var share = (excess - DroneDelays.FewSamples) / (perIteration * Math.Max(1, Math.Max(_set.Started, atHighestRate)));
 
         // Within a stall, the probe's delays fall to zero. Half of that time gives their median.
         return _place.Judged.Delays.Measure(_set, time, share / 2, withEarlyWork: CountEarlyWork() >= excess);
