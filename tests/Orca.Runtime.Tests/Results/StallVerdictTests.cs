@@ -42,7 +42,7 @@ public sealed class StallVerdictTests
     [InlineData(5, 3, Verdict.Invalid)]
     public void Judge_SomeProbesOfAShortRunWaited_DoubtsOnlyWhatTheyCanExplain(int slow, int waited, Verdict verdict)
     {
-        var limit = Thresholds.That("pay p99 < 40ms", new(StatisticKind.Percentile, 99), "<", 40);
+        var limit = Thresholds.That("pay p99 < 40ms", new(StatisticKind.Percentile) { Percentile = 99 }, "<", 40);
         var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 50, 5)) with { Thresholds = [limit] });
 
         run.Drones[0].Iterate(250 - slow, 20).Iterate(slow, 60).SchedulingDelay(250 - waited, 0.2).SchedulingDelay(waited, 15);
