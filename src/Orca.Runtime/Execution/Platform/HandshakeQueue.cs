@@ -7,7 +7,7 @@ namespace Orca.Execution.Platform;
 /// A handshake costs as much as a hundred requests, and each request that finds no free connection begins another one. In the order
 /// of their events, all handshakes would advance together and end late, while the requests that piled up began ever more.
 /// </remarks>
-internal sealed class HandshakeQueue
+internal sealed class HandshakeQueue(TimeProvider time)
 {
     // About a second of work. Servers close a connection whose handshake takes ten, which would look like their failure.
     private const int Capacity = 256;
@@ -26,7 +26,7 @@ internal sealed class HandshakeQueue
     {
         if (IsEmpty)
         {
-            (_waitingSince, _turnEnds) = (TimeProvider.System.GetTimestamp(), null);
+            BeginWaiting(time.GetTimestamp());
         }
 
         _steps.Enqueue(step, opened);
@@ -37,11 +37,18 @@ internal sealed class HandshakeQueue
     {
         if (now >= _turnEnds)
         {
-            (_waitingSince, _turnEnds, step) = (now, null, null);
+            BeginWaiting(now);
+            step = null;
             return false;
         }
 
         _turnEnds ??= now + (now - _waitingSince);
         return _steps.TryDequeue(out step, out _);
+    }
+
+    private void BeginWaiting(long now)
+    {
+        _waitingSince = now;
+        _turnEnds = null;
     }
 }

@@ -44,7 +44,7 @@ internal sealed class Reactor
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _stages = new();
     private readonly Queue<IThreadPoolWorkItem> _arrived = new();
     private readonly Queue<IThreadPoolWorkItem> _ready = new();
-    private readonly HandshakeQueue _handshakes = new();
+    private readonly HandshakeQueue _handshakes = new(TimeProvider.System);
     private readonly SemaphoreSlim _call = new(0);
     private readonly Lock _lock = new();
     private readonly ReactorWatch _watch;

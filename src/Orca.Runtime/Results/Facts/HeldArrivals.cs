@@ -17,12 +17,11 @@ internal sealed record HeldArrivals(List<DroneWork> Drones, LoadShortfall Load)
             return [];
         }
 
-        var comparison = new DroneComparison(run);
         return
         [
             .. from scenario in run.Plan.Scenarios.Index()
                where scenario.Item.Load[^1] is RateStage && run.Totals.Measured[scenario.Index].Interrupted > 0
-               let slow = comparison.SlowTimes.Where(found => found.Scenario == scenario.Index).SelectMany(found => found.Drones)
+               let slow = run.Comparison.SlowTimes.Where(found => found.Scenario == scenario.Index).SelectMany(found => found.Drones)
                let held = Find(run, scenario.Index, [.. slow.Distinct()])
                where held.Load.Iterations > 0
                select held,
@@ -31,8 +30,10 @@ internal sealed record HeldArrivals(List<DroneWork> Drones, LoadShortfall Load)
 
     private static HeldArrivals Find(RunOutcome run, int scenario, List<DroneWork> slow)
     {
-        var (own, others, load) = (Count(slow), Count(run.Peers.Except(slow)), run.Judged.GetLoad(scenario));
+        var own = Count(slow);
+        var others = Count(run.Peers.Except(slow));
         var excess = Math.Floor(own.Count - (own.Of * others.Share));
+        var load = run.Judged.GetLoad(scenario);
         return new(slow, new(load.Name, ShortfallKind.Arrivals, excess / Math.Max(excess, load.ArrivalsStarted), excess));
 
         Tally Count(IEnumerable<DroneWork> drones)

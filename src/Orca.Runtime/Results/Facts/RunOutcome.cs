@@ -51,6 +51,8 @@ internal sealed class RunOutcome(
     public List<DroneWork> Peers =>
         field ??= Drones.FindAll(drone => drone.Member.Standing is null or { Replaces: null, HasHandedOver: false });
 
+    public DroneComparison Comparison => field ??= new(this);
+
     /// <summary>Gets the drones that never connected, while others got through. Drones in one process share their network.</summary>
     public List<DroneWork> Unreachable =>
         field ??= !started.IsLocal && Peers.Exists(drone => drone.HasGotThrough) ? Peers.FindAll(drone => drone.NeverConnected) : [];

@@ -30,17 +30,16 @@ internal static class DroneRules
             yield break;
         }
 
-        var comparison = new DroneComparison(run);
-        var failures = comparison.Failures.ToLookup(found => found.IsWaiting);
+        var failures = run.Comparison.Failures.ToLookup(found => found.IsWaiting);
         IEnumerable<DroneTrouble?> troubles =
         [
             .. FindCutOff(run),
             .. failures[false].Select(found =>
                 new FailingDrones(found, "drone-failures", Severity.Note) { Advice = Qualify(CheckDrone, found) }),
-            .. comparison.SlowTimes.Select(found => new SlowDrones(found) { Advice = Qualify(CheckLink, found) }),
+            .. run.Comparison.SlowTimes.Select(found => new SlowDrones(found) { Advice = Qualify(CheckLink, found) }),
             .. failures[true].Select(found =>
                 new FailingDrones(found, "drone-slow", Severity.Note) { Advice = Qualify(CheckLink, found) }),
-            FindFar(run, comparison),
+            FindFar(run),
         ];
         HashSet<DroneWork> named = [];
         foreach (var trouble in troubles.OfType<DroneTrouble>().Where(one => !named.IsSupersetOf(one.Work)))
@@ -173,7 +172,7 @@ internal static class DroneRules
         };
     }
 
-    private static FarDrones? FindFar(RunOutcome run, DroneComparison comparison) => comparison.FindFar() is [_, ..] far
+    private static FarDrones? FindFar(RunOutcome run) => run.Comparison.FindFar() is [_, ..] far
         ? new(far, run.Drones.Where(drone => drone.Distance > 0).Min(drone => drone.Distance))
         {
             Advice = new("allow-for-distance", "Allow for the distance in the threshold, or run the drones nearer to the target."),

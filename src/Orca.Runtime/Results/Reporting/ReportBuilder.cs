@@ -80,7 +80,7 @@ internal static class ReportBuilder
         };
         report = report with { RequestRate = FindRequestRate(run.Judged, report.Scenarios), Setup = BuildSetup(run, report) };
         var asRun = plan with { Scenarios = [.. run.Planned.Select(load => load.Scenario)] };
-        return Patterns.Find(report, asRun, new DroneComparison(run).AreOfSomeDrones) is [_, ..] patterns
+        return Patterns.Find(report, asRun, run.Comparison.AreOfSomeDrones) is [_, ..] patterns
             ? Ranking.YieldToDiagnosis(report with { Diagnosis = new() { Patterns = patterns } })
             : report;
     }
