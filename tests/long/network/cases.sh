@@ -85,6 +85,15 @@ case_full_link() {
   finds drone-slow asia 'B/s'
 }
 
+# The grace period is too short for the link to deliver what it holds. The requests that did finish would pass.
+case_drone_behind() {
+  narrow_shop asia 5mbit
+  run invalid --page /export.bin --rate 12 --for 30s --set http.timeout=90s --set grace=2s
+  agrees near eu
+  blames asia
+  finds drone-behind asia
+}
+
 # --- One drone can't reach the target
 
 # The run needs all three drones, so the one without a connection stays.
