@@ -101,7 +101,6 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
     // An iteration across an edge of the user's time counts by the part that lies inside.
     protected override void EndForRate(IterationEnd end, long now, long thinkTime)
     {
-        KeepThinkTime(end, now, thinkTime);
         if (!Source.HasWorkFor(this))
         {
             Load.Recorder.Rare.LastIterationEnded(Load.Run.Clock.At(now));
@@ -128,7 +127,7 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
             eventsOver: events * (1 - (inside / (now - from))));
     }
 
-    private void KeepThinkTime(IterationEnd end, long now, long thinkTime)
+    protected override void KeepThinkTime(bool hasThrown, long now, long thinkTime)
     {
         // A listener's think time is as long as its stage.
         if (Extras?.Streams?.HasListened == true)
@@ -136,19 +135,17 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
             return;
         }
 
-        if (end == IterationEnd.Returned)
-        {
-            _lastThought = thinkTime;
-            if (thinkTime > 0 && Load.FirstThinkTime == 0)
-            {
-                Load.FirstThinkTime = thinkTime;
-            }
-
-            _hasReturned = true;
-        }
-        else if (end != IterationEnd.Interrupted)
+        if (hasThrown)
         {
             ThinksUntil = now + (_hasReturned ? _lastThought : Load.FirstThinkTime) - thinkTime;
+            return;
+        }
+
+        _lastThought = thinkTime;
+        _hasReturned = true;
+        if (thinkTime > 0 && Load.FirstThinkTime == 0)
+        {
+            Load.FirstThinkTime = thinkTime;
         }
     }
 }

@@ -138,6 +138,11 @@ internal abstract partial class UserLoop
     /// <summary>Does the same for the iteration.</summary>
     protected abstract void EndForRate(IterationEnd end, long now, long thinkTime);
 
+    /// <summary>Notes how long an iteration has thought, for users that make up for the think time that an exception skips.</summary>
+    protected virtual void KeepThinkTime(bool hasThrown, long now, long thinkTime)
+    {
+    }
+
     private bool IsGivenUp(Exception? failure) => failure is not null && (IsCut || HttpMeasurement.IsTimeout(ErrorKind.From(failure)));
 
     private void BeginRecord(long now)
@@ -180,8 +185,8 @@ internal abstract partial class UserLoop
             recorder.Rare.CarriedOver(hasFailed);
         }
 
-        var end = failure is null ? IterationEnd.Returned : IterationEnd.Threw;
-        EndForRate(kind is not null && HttpMeasurement.IsTimeout(kind) ? IterationEnd.TimedOut : end, now, thinkTime);
+        KeepThinkTime(hasThrown: failure is not null, now, thinkTime);
+        EndForRate(kind is not null && HttpMeasurement.IsTimeout(kind) ? IterationEnd.TimedOut : IterationEnd.Finished, now, thinkTime);
     }
 
     private void EndForQueues(Exception? failure, long now) =>
@@ -246,8 +251,7 @@ internal abstract partial class UserLoop
 
 internal enum IterationEnd
 {
-    Returned,
-    Threw,
+    Finished,
     TimedOut,
     Interrupted,
 }
