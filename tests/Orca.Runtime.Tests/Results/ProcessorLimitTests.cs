@@ -73,6 +73,47 @@ public sealed class ProcessorLimitTests
     }
 
     [Theory]
+    [InlineData(7, "Machine 'box' was busy when the drones were furthest behind: 100% of its CPU time was in use, 75% of that by Orca.")]
+    [InlineData(2, "The drones didn't keep up, though machine 'box' had spare CPU time (76% in use).")]
+    public void Finish_MachineIsFullInOneSecond_IsBlamedOnlyIfTheDronesWaitedThen(int full, string sentence)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 900, 10)), drones: 3, host: "box");
+        var busy = TimeSpan.Zero;
+        for (var second = 1; second <= 10; second++)
+        {
+            busy += TimeSpan.FromSeconds(second == full ? 2 : 1.47);
+            foreach (var drone in run.Drones)
+            {
+                drone.Iterate(200).SchedulingDelay(50, second == 7 ? 90 : 0.1)[0].Missed += 100;
+                var snapshot = drone.Cut(second, final: second == 10);
+                run.Ledger.Add(snapshot with { Health = snapshot.Health with { MachineBusy = busy } });
+            }
+        }
+
+        Assert.Equal(sentence, run.Complete(10).Sentence.Text);
+    }
+
+    [Theory]
+    [InlineData(false, "box", "77% of that by Orca.", "Run the drones on more machines")]
+    [InlineData(false, null, "26% of that by Orca.", "Close other programs")]
+    [InlineData(true, "box", "26% of that by Orca.", "Close other programs")]
+    public void Finish_ThreeDronesOnBusyMachines_AddsTheProcessesOfOneMachine(bool isLocal, string? host, string ending, string advice)
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 900, 10)), drones: 3, isLocal, host: host);
+        foreach (var drone in run.Drones)
+        {
+            drone.Iterate(2_000).MachineShare = 0.97;
+            drone[0].Missed = 1_000;
+            run.Ledger.Add(drone.Cut(10, final: true));
+        }
+
+        var sentence = run.Complete(10).Sentence;
+
+        Assert.EndsWith(ending, sentence.Text, StringComparison.Ordinal);
+        Assert.StartsWith(advice, sentence.Advice, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("pay p99 < 50ms", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay rate > 200/s", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay p99 < 50ms", 1_000, 0.099, Verdict.Invalid)]

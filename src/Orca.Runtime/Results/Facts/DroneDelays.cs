@@ -38,6 +38,9 @@ internal sealed class DroneDelays
     /// <summary>The TLS handshakes that take much of a processor's second, at 2 to 10 ms each.</summary>
     private const int FillingHandshakes = 50;
 
+    private static readonly Advice RunAgain = new("run-again",
+        "Something delayed them for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine.");
+
     private readonly RunStarted _run;
     private readonly IReadOnlyList<LedgerMember> _members;
     private readonly Lazy<Histogram> _schedulingDelay;
@@ -157,8 +160,13 @@ internal sealed class DroneDelays
                 new("add-drones", ExplainHandshakes(work) + AdviseDrones(work)));
         }
 
-        var busiest = _members.MaxBy(member => member.Newest!.Health.MachineShare);
-        if (busiest?.Newest!.Health.MachineShare is not >= BusyMachine && HaveWaitedForStreams(work))
+        var machine = MachineUse.FindBusiest(_run, _members, member => member.Newest!.Health);
+        if (machine is { InUse: >= BusyMachine })
+        {
+            return BlameMachine(work, machine, "was busy");
+        }
+
+        if (HaveWaitedForStreams(work))
         {
             return ("Requests waited for a free HTTP/2 stream.", new("separate-connections",
                 "Give each user separate connections: add \"http\": { \"connections\": \"perUser\" } to the plan.")
@@ -167,38 +175,37 @@ internal sealed class DroneDelays
             });
         }
 
-        if (busiest?.Newest!.Health is not { MachineShare: { } inUse } health)
+        if (machine is null)
         {
             return ("The drones didn't keep up.", new("free-processors", "Close other programs on their machines, or run more drones."));
         }
 
-        var host = _run.Drones.FirstOrDefault(drone => drone.Id == busiest.Key.Drone)?.Host;
-        var machine = host is null || host == Environment.MachineName ? "this machine" : $"machine '{host}'";
-        if (inUse < BusyMachine)
+        // The mean of the run hides a spike, or a load that follows a quiet scenario.
+        var advice = AdviseOnTest(work);
+        if (advice is null && MachineUse.FindBusiest(_run, _members, member => member.WorstMoment) is { InUse: >= BusyMachine } worst)
         {
-            var text = $"The drones didn't keep up, though {machine} had spare CPU time ({WholePercent(inUse)} in use).";
-            return (text, AdviseOnMoments(work));
+            return BlameMachine(work, worst, "was busy when the drones were furthest behind");
         }
 
-        var own = Math.Min(1, health.Processor / health.MachineBusy);
-        return (
-            $"{Phrases.Capitalize(machine)} was busy: {WholePercent(inUse)} of its CPU time was in use, {WholePercent(own)} of that by Orca.",
-            own < 0.5
-                ? new("free-processors", ExplainHandshakes(work) + "Close other programs, or run the drones on other machines.")
-                : new("add-machines", ExplainHandshakes(work) + "Run the drones on more machines, or lower the load."));
+        return ($"The drones didn't keep up, though {machine.Name} had spare CPU time ({WholePercent(machine.InUse)} in use).",
+            advice ?? RunAgain);
     }
 
-    private Advice AdviseOnMoments(ScenarioMeasurement work)
+    private (string What, Advice Advice) BlameMachine(ScenarioMeasurement work, MachineUse machine, string state) => (
+        $"{Phrases.Capitalize(machine.Name)} {state}: {WholePercent(machine.InUse)} of its CPU time was in use, "
+            + $"{WholePercent(machine.ByOrca)} of that by Orca.",
+        machine.ByOrca < 0.5
+            ? new("free-processors", ExplainHandshakes(work) + "Close other programs, or run the drones on other machines.")
+            : new("add-machines", ExplainHandshakes(work) + "Run the drones on more machines, or lower the load."));
+
+    private Advice? AdviseOnTest(ScenarioMeasurement work)
     {
         if (_run.Packages is not [{ Id: BuiltInPackage.Id }] && _members.Any(HadBlockedThreads))
         {
             return new("avoid-blocking", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
         }
 
-        return work.QueuedTicks > UsualShare * work.UserTime.Ticks
-            ? RampUsers
-            : new("run-again", "Something delayed them for moments, such as another program or a virtual machine's host. "
-                + "Run again, or on a quieter machine.");
+        return work.QueuedTicks > UsualShare * work.UserTime.Ticks ? RampUsers : null;
     }
 
     private string ExplainHandshakes(ScenarioMeasurement work)

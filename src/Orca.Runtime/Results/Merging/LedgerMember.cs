@@ -50,6 +50,9 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     /// <summary>The share of its processors that the drone used over the whole run or, if that is more, in two snapshots in a row, as at the top of a ramp.</summary>
     public double BusiestShare => Math.Min(1, Math.Max(_peakShare, Newest?.Health.ProcessorShare ?? 0));
 
+    /// <summary>The change in the closed interval in which work waited longest for a thread, or null if none has waited.</summary>
+    public DroneHealth? WorstMoment { get; private set; }
+
     /// <summary>The run time of the newest snapshot.</summary>
     public TimeSpan MeasuredTo => Newest?.Header.RunTime ?? TimeSpan.Zero;
 
@@ -182,6 +185,11 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
         if (_lastChange is { } pause && IsCatchingUp(LastClosed!, until))
         {
             return delta with { Health = delta.Health.WithUsageOf(pause) };
+        }
+
+        if (delta.Health.SchedulingDelay.Sum > (WorstMoment?.SchedulingDelay.Sum ?? 0))
+        {
+            WorstMoment = delta.Health;
         }
 
         _lastChange = delta.Health;

@@ -1,0 +1,33 @@
+using Orca.Measurement;
+using Orca.Results.Merging;
+
+namespace Orca.Results.Facts;
+
+/// <summary>How busy the machine of some drones was.</summary>
+/// <param name="Name">What a sentence calls it.</param>
+/// <param name="InUse">The share of its CPU time that all programs used.</param>
+/// <param name="ByOrca">The share of that which its drones used.</param>
+internal sealed record MachineUse(string Name, double InUse, double ByOrca)
+{
+    /// <summary>Returns the busiest machine in the time that is chosen for each drone, or null if no system tells.</summary>
+    public static MachineUse? FindBusiest(RunStarted run, IEnumerable<LedgerMember> members, Func<LedgerMember, DroneHealth?> during)
+    {
+        var drones = (from member in members
+                      let health = during(member)
+                      where health?.MachineShare is not null
+                      let host = run.Drones.FirstOrDefault(drone => drone.Id == member.Key.Drone)?.Host
+                      select (member.Key.Drone, Host: host, Health: health)).ToList();
+        if (drones.Count == 0)
+        {
+            return null;
+        }
+
+        // Local drones each report their whole process, and the lives of one drone follow each other.
+        var busiest = drones.MaxBy(one => one.Health.MachineShare);
+        var others = drones.Where(one => !run.IsLocal && one.Host is not null && one.Host == busiest.Host);
+        var own = others.Prepend(busiest).DistinctBy(one => one.Drone).Sum(one => one.Health.Processor / one.Health.MachineTotal);
+        var inUse = busiest.Health.MachineShare.GetValueOrDefault();
+        var name = busiest.Host is null || busiest.Host == Environment.MachineName ? "this machine" : $"machine '{busiest.Host}'";
+        return new(name, inUse, own < inUse ? own / inUse : 1);
+    }
+}
