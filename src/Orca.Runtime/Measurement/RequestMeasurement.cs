@@ -54,4 +54,7 @@ internal sealed record RequestFailure(string Kind, string Request, Func<string?>
 {
     /// <summary>Gets the <see cref="ErrorFacts.Cause"/>, or null.</summary>
     public string? Cause { get; init; }
+
+    /// <summary>Gets the exception that clients pass on to the test as it is, or null. They replace a cancellation.</summary>
+    public HttpRequestException? Thrown { get; init; }
 }

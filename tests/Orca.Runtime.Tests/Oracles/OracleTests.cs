@@ -44,6 +44,7 @@ public sealed class OracleTests
     [InlineData(23083)] // Only iterations that began in the warm-up pass.
     [InlineData(23612)] // Another client's timeout ends a forgotten request as its user stops.
     [InlineData(7017944)] // Arrivals are interrupted in their logins on a narrow link.
+    [InlineData(7220151)] // A call throws what a caught request has thrown, also where Task.WhenAll drops that.
     [InlineData(8963028)] // An iteration thinks after a timeout that it survives, and the next one throws.
     [InlineData(7977963)] // A dead target comes back.
     [InlineData(7978837)] // One drone has no ports, and another is cut off.

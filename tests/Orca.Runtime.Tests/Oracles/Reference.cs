@@ -109,9 +109,10 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public static IEnumerable<Deed> FailuresBeforeCut(Visit visit) =>
         FailuresOf(visit).Where(deed => deed.Thrown is null || (deed.Act is Get && HasFailed(visit, deed)));
 
-    /// <summary>Returns whether a branch threw for what it had expected, outside steps, and another's exception was passed on.</summary>
-    public static bool IsHidden(Visit visit, Deed failure) =>
-        failure is { Act: Get, Step: null, Thrown: { } thrown } && thrown != visit.Thrown && !HasFailed(visit, failure);
+    /// <summary>Returns whether a branch threw without a failed request, and Task.WhenAll kept that from its steps and Orca.</summary>
+    public static bool IsHidden(Visit visit, Deed failure) => failure.Thrown is { } thrown
+        && thrown != visit.Thrown && failure.Steps.All(step => step.Thrown != thrown)
+        && (failure.Act is Call || (failure.Act is Get && !HasFailed(visit, failure)));
 
     /// <summary>Returns whether an iteration failed after the warm-up.</summary>
     public bool FailedInMeasuredTime(Visit visit) =>

@@ -320,7 +320,9 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
             var cause = _response is null ? ErrorKind.FindCause(failure) : ErrorFacts.AfterHeaders;
             cause = failure is OperationCanceledException && IsLate && IsCanceledWithItsUser ? ErrorFacts.NotAwaited : cause;
             cause ??= IsWatched ? ErrorFacts.OtherClient : null;
-            var missing = IsExpectedMissing(kind) ? null : Failure(kind, message) with { Cause = cause };
+            var missing = IsExpectedMissing(kind)
+                ? null
+                : Failure(kind, message) with { Cause = cause, Thrown = failure as HttpRequestException };
             Record(TakeMeasurement() with { Total = Elapsed, Failure = missing }, $"{kind}: {message}");
         }
     }

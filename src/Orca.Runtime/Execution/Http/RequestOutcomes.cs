@@ -41,7 +41,7 @@ internal sealed class RequestOutcomes(SimulatedUser user)
             if (owner.Work == _current)
             {
                 _failure ??= failure;
-                user.Failures.OfRequest(request.Kind, endpoint, isCovered).FailIteration(failure.Kind, failure.Message);
+                user.Failures.OfRequest(request, endpoint, isCovered).FailIteration(failure.Kind, failure.Message);
             }
             else if (owner.Work is { HasPassed: true } iteration)
             {

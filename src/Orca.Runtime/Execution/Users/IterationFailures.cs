@@ -18,8 +18,8 @@ internal sealed class IterationFailures(ScenarioLoad load)
     /// <summary>Gets whether the test or a stream has declared a failure.</summary>
     public bool AreDeclared { get; private set; }
 
-    public Failure OfRequest(string kind, int endpoint, bool isCovered) =>
-        Add(new(kind) { IsCovered = isCovered, IsOfRequest = true, Endpoint = endpoint });
+    public Failure OfRequest(RequestFailure request, int endpoint, bool isCovered) =>
+        Add(new(request.Kind) { IsCovered = isCovered, IsOfRequest = true, Endpoint = endpoint, OfHandler = request.Thrown });
 
     /// <summary>Takes a request that succeeded as a retry of those to its endpoint that have failed.</summary>
     public void NoteRetry(in RequestMeasurement request)
@@ -45,7 +45,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
     public void Declared(string kind, string? message, UserStep? step)
     {
         AreDeclared = true;
-        var failure = FindRequest(kind, null) ?? Add(new(kind));
+        var failure = FindRequest(kind, status: null, thrown: null) ?? Add(new(kind));
         failure.FailIteration(kind, message);
         failure.IsCovered |= load.Cover.CoversStep(step?.Name);
     }
@@ -95,12 +95,12 @@ internal sealed class IterationFailures(ScenarioLoad load)
 
         var kind = ErrorKind.From(exception);
         var status = exception is HttpRequestException { StatusCode: { } code } ? $"{(int)code}" : kind;
-        var failure = FindRequest(kind, status) ?? Add(new(kind) { Message = ErrorKind.Describe(exception) });
+        var failure = FindRequest(kind, status, exception) ?? Add(new(kind) { Message = ErrorKind.Describe(exception) });
         failure.Exception = exception;
         return failure;
     }
 
-    private Failure? FindRequest(string kind, string? status)
+    private Failure? FindRequest(string kind, string? status, Exception? thrown)
     {
         if (!HttpMeasurement.IsOfRequest(kind) && !HttpMeasurement.IsTimeout(kind))
         {
@@ -109,7 +109,7 @@ internal sealed class IterationFailures(ScenarioLoad load)
 
         lock (_lock)
         {
-            var requests = _all.FindAll(failure => failure is { IsOfRequest: true, Exception: null });
+            var requests = _all.FindAll(failure => failure is { IsOfRequest: true, Exception: null } && failure.MayHaveCaused(thrown));
             return requests.FindLast(failure => failure.FirstKind == status) ?? requests.LastOrDefault();
         }
     }
@@ -145,6 +145,9 @@ internal sealed class Failure(string firstKind)
 
     public Exception? Exception { get; set; }
 
+    /// <summary>Gets the <see cref="RequestFailure.Thrown"/> of a request, or null.</summary>
+    public HttpRequestException? OfHandler { get; init; }
+
     /// <summary>Gets the number of the endpoint whose request failed, or null.</summary>
     public int? Endpoint { get; init; }
 
@@ -160,6 +163,10 @@ internal sealed class Failure(string firstKind)
 
     /// <summary>Gets or sets whether it was an exception, which the test may have caught.</summary>
     public bool HasThrown { get; set; }
+
+    /// <summary>Returns false for an exception that only looks like the request's, which the test may have caught.</summary>
+    public bool MayHaveCaused(Exception? thrown) =>
+        OfHandler is null || thrown is not HttpRequestException || thrown.GetBaseException() == OfHandler.GetBaseException();
 
     public void FailIteration(string kind, ErrorFacts message, bool replaces = false)
     {
