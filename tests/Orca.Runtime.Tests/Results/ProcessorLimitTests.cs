@@ -73,7 +73,7 @@ public sealed class ProcessorLimitTests
     }
 
     [Theory]
-    [InlineData(7, "Machine 'box' was busy when the drones were furthest behind: 100% of its CPU time was in use, 75% of that by Orca.")]
+    [InlineData(7, "Machine 'box' was busy while the drones were behind: 100% of its CPU time was in use, 75% of that by Orca.")]
     [InlineData(2, "The drones didn't keep up, though machine 'box' had spare CPU time (76% in use).")]
     public void Finish_MachineIsFullInOneSecond_IsBlamedOnlyIfTheDronesWaitedThen(int full, string sentence)
     {
@@ -84,6 +84,8 @@ public sealed class ProcessorLimitTests
             busy += TimeSpan.FromSeconds(second == full ? 2 : 1.47);
             foreach (var drone in run.Drones)
             {
+                // On a full machine, threads seem blocked too.
+                drone.BlockedShare = 0.05;
                 drone.Iterate(200).SchedulingDelay(50, second == 7 ? 90 : 0.1)[0].Missed += 100;
                 var snapshot = drone.Cut(second, final: second == 10);
                 run.Ledger.Add(snapshot with { Health = snapshot.Health with { MachineBusy = busy } });

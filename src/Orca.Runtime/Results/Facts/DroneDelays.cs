@@ -38,9 +38,6 @@ internal sealed class DroneDelays
     /// <summary>The TLS handshakes that take much of a processor's second, at 2 to 10 ms each.</summary>
     private const int FillingHandshakes = 50;
 
-    private static readonly Advice RunAgain = new("run-again",
-        "Something delayed them for moments, such as another program or a virtual machine's host. Run again, or on a quieter machine.");
-
     private readonly RunStarted _run;
     private readonly IReadOnlyList<LedgerMember> _members;
     private readonly Lazy<Histogram> _schedulingDelay;
@@ -160,7 +157,7 @@ internal sealed class DroneDelays
                 new("add-drones", ExplainHandshakes(work) + AdviseDrones(work)));
         }
 
-        var machine = MachineUse.FindBusiest(_run, _members, member => member.Newest!.Health);
+        var machine = MachineUse.FindBusiest(_run, _members, member => MachineShares.Of(member.Newest!.Health));
         if (machine is { InUse: >= BusyMachine })
         {
             return BlameMachine(work, machine, "was busy");
@@ -181,14 +178,14 @@ internal sealed class DroneDelays
         }
 
         // The mean of the run hides a spike, or a load that follows a quiet scenario.
-        var advice = AdviseOnTest(work);
-        if (advice is null && MachineUse.FindBusiest(_run, _members, member => member.WorstMoment) is { InUse: >= BusyMachine } worst)
+        var duringDelays = MachineUse.FindBusiest(_run, _members, member => member.MachineDuringDelays);
+        if (duringDelays is { InUse: >= BusyMachine } && !StartedAtOnce(work))
         {
-            return BlameMachine(work, worst, "was busy when the drones were furthest behind");
+            return BlameMachine(work, duringDelays, "was busy while the drones were behind");
         }
 
         return ($"The drones didn't keep up, though {machine.Name} had spare CPU time ({WholePercent(machine.InUse)} in use).",
-            advice ?? RunAgain);
+            AdviseOnMoments(work));
     }
 
     private (string What, Advice Advice) BlameMachine(ScenarioMeasurement work, MachineUse machine, string state) => (
@@ -198,15 +195,20 @@ internal sealed class DroneDelays
             ? new("free-processors", ExplainHandshakes(work) + "Close other programs, or run the drones on other machines.")
             : new("add-machines", ExplainHandshakes(work) + "Run the drones on more machines, or lower the load."));
 
-    private Advice? AdviseOnTest(ScenarioMeasurement work)
+    private Advice AdviseOnMoments(ScenarioMeasurement work)
     {
         if (_run.Packages is not [{ Id: BuiltInPackage.Id }] && _members.Any(HadBlockedThreads))
         {
             return new("avoid-blocking", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
         }
 
-        return work.QueuedTicks > UsualShare * work.UserTime.Ticks ? RampUsers : null;
+        return StartedAtOnce(work)
+            ? RampUsers
+            : new("run-again", "Something delayed them for moments, such as another program or a virtual machine's host. "
+                + "Run again, or on a quieter machine.");
     }
+
+    private static bool StartedAtOnce(ScenarioMeasurement work) => work.QueuedTicks > UsualShare * work.UserTime.Ticks;
 
     private string ExplainHandshakes(ScenarioMeasurement work)
     {

@@ -1,4 +1,3 @@
-using Orca.Measurement;
 using Orca.Results.Merging;
 
 namespace Orca.Results.Facts;
@@ -10,23 +9,23 @@ namespace Orca.Results.Facts;
 internal sealed record MachineUse(string Name, double InUse, double ByOrca)
 {
     /// <summary>Returns the busiest machine in the time that is chosen for each drone, or null if no system tells.</summary>
-    public static MachineUse? FindBusiest(RunStarted run, IEnumerable<LedgerMember> members, Func<LedgerMember, DroneHealth?> during)
+    public static MachineUse? FindBusiest(RunStarted run, IEnumerable<LedgerMember> members, Func<LedgerMember, MachineShares?> during)
     {
         var drones = (from member in members
-                      let health = during(member)
-                      where health?.MachineShare is not null
+                      let shares = during(member)
+                      where shares.HasValue
                       let host = run.Drones.FirstOrDefault(drone => drone.Id == member.Key.Drone)?.Host
-                      select (member.Key.Drone, Host: host, Health: health)).ToList();
+                      select (member.Key.Drone, Host: host, Shares: shares.GetValueOrDefault())).ToList();
         if (drones.Count == 0)
         {
             return null;
         }
 
         // Local drones each report their whole process, and the lives of one drone follow each other.
-        var busiest = drones.MaxBy(one => one.Health.MachineShare);
+        var busiest = drones.MaxBy(one => one.Shares.All);
         var others = drones.Where(one => !run.IsLocal && one.Host is not null && one.Host == busiest.Host);
-        var own = others.Prepend(busiest).DistinctBy(one => one.Drone).Sum(one => one.Health.Processor / one.Health.MachineTotal);
-        var inUse = busiest.Health.MachineShare.GetValueOrDefault();
+        var own = others.Prepend(busiest).DistinctBy(one => one.Drone).Sum(one => one.Shares.Own);
+        var inUse = busiest.Shares.All;
         var name = busiest.Host is null || busiest.Host == Environment.MachineName ? "this machine" : $"machine '{busiest.Host}'";
         return new(name, inUse, own < inUse ? own / inUse : 1);
     }

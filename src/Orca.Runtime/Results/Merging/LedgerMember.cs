@@ -11,6 +11,7 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     private readonly List<Snapshot> _pending = [];
     private double _lastShare;
     private double _peakShare;
+    private double _delaySum;
     private DroneHealth? _lastChange;
 
     public MemberKey Key => key;
@@ -50,8 +51,8 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
     /// <summary>The share of its processors that the drone used over the whole run or, if that is more, in two snapshots in a row, as at the top of a ramp.</summary>
     public double BusiestShare => Math.Min(1, Math.Max(_peakShare, Newest?.Health.ProcessorShare ?? 0));
 
-    /// <summary>The change in the closed interval in which work waited longest for a thread, or null if none has waited.</summary>
-    public DroneHealth? WorstMoment { get; private set; }
+    /// <summary>The mean of the closed intervals, each weighted by how long work waited for a thread in it.</summary>
+    public MachineShares? MachineDuringDelays { get; private set; }
 
     /// <summary>The run time of the newest snapshot.</summary>
     public TimeSpan MeasuredTo => Newest?.Header.RunTime ?? TimeSpan.Zero;
@@ -179,6 +180,16 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
         _lastShare = share;
     }
 
+    private void TrackMachine(DroneHealth change)
+    {
+        var delay = (double)change.SchedulingDelay.Sum;
+        if (delay > 0 && MachineShares.Of(change) is { } shares)
+        {
+            _delaySum += delay;
+            MachineDuringDelays = MachineDuringDelays?.Blend(shares, delay / _delaySum) ?? shares;
+        }
+    }
+
     private SnapshotDelta CreateDelta(Snapshot until, bool late)
     {
         var delta = new SnapshotDelta(this, LastClosed, until, late);
@@ -187,11 +198,7 @@ internal sealed class LedgerMember(MemberKey key, TimeSpan warmUp)
             return delta with { Health = delta.Health.WithUsageOf(pause) };
         }
 
-        if (delta.Health.SchedulingDelay.Sum > (WorstMoment?.SchedulingDelay.Sum ?? 0))
-        {
-            WorstMoment = delta.Health;
-        }
-
+        TrackMachine(delta.Health);
         _lastChange = delta.Health;
         return delta;
     }
