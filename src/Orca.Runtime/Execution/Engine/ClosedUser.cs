@@ -127,7 +127,7 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
             eventsOver: events * (1 - (inside / (now - from))));
     }
 
-    protected override void KeepThinkTime(bool hasThrown, long now, long thinkTime)
+    protected override void KeepThinkTime(bool hasFailed, bool hasThrown, long now, long thinkTime)
     {
         // A listener's think time is as long as its stage.
         if (Extras?.Streams?.HasListened == true)
@@ -135,13 +135,15 @@ internal sealed class ClosedUser(ScenarioLoad load, int id, IterationSource sour
             return;
         }
 
+        var usual = _hasReturned ? _lastThought : Load.FirstThinkTime;
         if (hasThrown)
         {
-            ThinksUntil = now + (_hasReturned ? _lastThought : Load.FirstThinkTime) - thinkTime;
+            ThinksUntil = now + usual - thinkTime;
             return;
         }
 
-        _lastThought = thinkTime;
+        // After a failure, a test may return before it thinks.
+        _lastThought = hasFailed ? Math.Max(usual, thinkTime) : thinkTime;
         _hasReturned = true;
         if (thinkTime > 0 && Load.FirstThinkTime == 0)
         {

@@ -164,9 +164,10 @@ internal sealed class Failure(string firstKind)
     /// <summary>Gets or sets whether it was an exception, which the test may have caught.</summary>
     public bool HasThrown { get; set; }
 
-    /// <summary>Returns false for an exception that only looks like the request's, which the test may have caught.</summary>
-    public bool MayHaveCaused(Exception? thrown) =>
-        OfHandler is null || thrown is not HttpRequestException || thrown.GetBaseException() == OfHandler.GetBaseException();
+    /// <summary>Returns false for the error of another connection. A test or a handler may replace the request's exception.</summary>
+    public bool MayHaveCaused(Exception? thrown) => OfHandler is null
+        || thrown is not HttpRequestException { HttpRequestError: not HttpRequestError.Unknown }
+        || thrown.GetBaseException() == OfHandler.GetBaseException();
 
     public void FailIteration(string kind, ErrorFacts message, bool replaces = false)
     {

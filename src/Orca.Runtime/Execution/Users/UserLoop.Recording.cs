@@ -139,7 +139,7 @@ internal abstract partial class UserLoop
     protected abstract void EndForRate(IterationEnd end, long now, long thinkTime);
 
     /// <summary>Notes how long an iteration has thought, for users that make up for the think time that an exception skips.</summary>
-    protected virtual void KeepThinkTime(bool hasThrown, long now, long thinkTime)
+    protected virtual void KeepThinkTime(bool hasFailed, bool hasThrown, long now, long thinkTime)
     {
     }
 
@@ -185,7 +185,7 @@ internal abstract partial class UserLoop
             recorder.Rare.CarriedOver(hasFailed);
         }
 
-        KeepThinkTime(hasThrown: failure is not null, now, thinkTime);
+        KeepThinkTime(hasFailed: kind is not null, hasThrown: failure is not null, now, thinkTime);
         EndForRate(kind is not null && HttpMeasurement.IsTimeout(kind) ? IterationEnd.TimedOut : IterationEnd.Finished, now, thinkTime);
     }
 

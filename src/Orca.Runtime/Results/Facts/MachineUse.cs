@@ -15,16 +15,16 @@ internal sealed record MachineUse(string Name, double InUse, double ByOrca)
                       let shares = during(member)
                       where shares.HasValue
                       let host = run.Drones.FirstOrDefault(drone => drone.Id == member.Key.Drone)?.Host
-                      select (member.Key.Drone, Host: host, Shares: shares.GetValueOrDefault())).ToList();
+                      select (IsSpare: member.Standing?.Replaces is not null, Host: host, Shares: shares.GetValueOrDefault())).ToList();
         if (drones.Count == 0)
         {
             return null;
         }
 
-        // Local drones each report their whole process, and the lives of one drone follow each other.
+        // Local drones each report their whole process, and a spare runs only after the drone that it replaces.
         var busiest = drones.MaxBy(one => one.Shares.All);
-        var others = drones.Where(one => !run.IsLocal && one.Host is not null && one.Host == busiest.Host);
-        var own = others.Prepend(busiest).DistinctBy(one => one.Drone).Sum(one => one.Shares.Own);
+        var together = drones.Where(one => !run.IsLocal && !one.IsSpare && one.Host is not null && one.Host == busiest.Host);
+        var own = Math.Max(busiest.Shares.Own, together.Sum(one => one.Shares.Own));
         var inUse = busiest.Shares.All;
         var name = busiest.Host is null || busiest.Host == Environment.MachineName ? "this machine" : $"machine '{busiest.Host}'";
         return new(name, inUse, own < inUse ? own / inUse : 1);

@@ -60,6 +60,30 @@ public sealed class ThinkTimeTests
     }
 
     [Fact]
+    public async Task Iteration_ThrowsAfterOneThatFailedAndReturnedEarly_StillMakesUpForTheThinkTime()
+    {
+        var test = new FakeLoadTest
+        {
+            Run = async (user, _) =>
+            {
+                if (user.Iteration == 1)
+                {
+                    user.Fail("wrong");
+                    return;
+                }
+
+                await user.ThinkAsync(user.Iteration is 0 or > 20 ? TimeSpan.FromSeconds(1) : throw new InvalidOperationException());
+            },
+        };
+        await using var engine = await new DrivenEngine(test, new UsersStage(1, 1, TimeSpan.FromSeconds(3.5))).StartedAsync();
+
+        engine.Advance(5);
+
+        // They begin at 0, 1, 1, 2, and 3 s.
+        Assert.Equal(5, engine.Measured.Started);
+    }
+
+    [Fact]
     public async Task Iteration_LeavesAThinkRunning_EndsBefore()
     {
         var test = new FakeLoadTest
