@@ -179,7 +179,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
             return;
         }
 
-        var window = run.Target.Log.Where(line => line.Answered >= _case.WarmUp && line.Answered <= script.End).ToList();
+        var window = run.Target.Log.Where(line => line.Done >= _case.WarmUp && line.Done <= script.End).ToList();
         var backlog = _reference.Iterations.Count(visit => visit.Ended > script.End || visit.HasTimedOut) - _reference.CarriedOver.Count;
         if (_case.Target.Latency + _case.Target.BodyTime > 0.2 || _case.Target.Hangs
             || backlog < 0.3 * _reference.Iterations.Count || IsUnsureOfBacklog)

@@ -46,6 +46,7 @@ public sealed class OracleTests
     [InlineData(7017944)] // Arrivals are interrupted in their logins on a narrow link.
     [InlineData(7220151)] // A call throws what a caught request has thrown, also where Task.WhenAll drops that.
     [InlineData(8963028)] // An iteration thinks after a timeout that it survives, and the next one throws.
+    [InlineData(13807180)] // An overloaded target closes every other connection, which ends that request too.
     [InlineData(7977963)] // A dead target comes back.
     [InlineData(7978837)] // One drone has no ports, and another is cut off.
     [InlineData(7979128)] // One drone's requests fail quickly.

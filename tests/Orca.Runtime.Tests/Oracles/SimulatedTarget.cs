@@ -93,6 +93,9 @@ internal sealed record Served(string Path, string Query, double Arrived, int Sta
     /// <summary>Gets or sets when the headers left; null if nobody waited for it that long.</summary>
     public double? Answered { get; set; }
 
+    /// <summary>Gets or sets when the target was done with it, also by closing or refusing its connection.</summary>
+    public double? Done { get; set; }
+
     /// <summary>Gets or sets the cookie that came with the request.</summary>
     public string? Cookie { get; set; }
 
@@ -134,6 +137,7 @@ internal sealed class SimulatedTarget(TargetKind kind, TimeProvider clock, int s
         }
 
         await WaitAsync(kind.Hangs && query == "?hang" ? 1e6 : wait, ct);
+        served.Done = Now;
         if (served.Break == Break.BeforeHeaders)
         {
             throw new HttpRequestException(HttpRequestError.ResponseEnded, "An error occurred while sending the request.", Ended());
