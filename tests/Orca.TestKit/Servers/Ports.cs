@@ -22,8 +22,9 @@ internal static class Ports
             var port = RandomNumberGenerator.GetInt32(First, Last);
             try
             {
-                using var probe = new TcpListener(IPAddress.Loopback, port);
-                probe.Start();
+                // A process that another test is starting has a copy of this socket for a moment. Only a listening one blocks the port.
+                using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+                probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
                 if (Given.TryAdd(port, true))
                 {
                     return port;
