@@ -80,18 +80,30 @@ public sealed class ReactorTests : IDisposable
         using Socket ofFirst = await _listener.AcceptSocketAsync(Ct), ofSecond = await _listener.AcceptSocketAsync(Ct);
         using var ofOpen = await _listener.AcceptSocketAsync(Ct);
         ((ReactorStream)open).EndHandshake();
-        ConcurrentQueue<string> order = [];
-        Task[] reads = [ReadAsync(first, "first"), ReadAsync(second, "second"), ReadAsync(open, "response")];
+        ConcurrentQueue<(string Name, int Thread)> order = [];
 
-        RunTogether(() => Array.ForEach([ofSecond, ofFirst, ofOpen], peer => peer.Send(new byte[1])));
+        // If its thread is held up, as on a busy machine, a reactor goes on with a second one. Two threads have no order.
+        do
+        {
+            order.Clear();
+            Task[] reads = [ReadAsync(first, "first"), ReadAsync(second, "second"), ReadAsync(open, "response")];
+            RunTogether(Send);
+            await Task.WhenAll(reads);
+        }
+        while (order.DistinctBy(work => work.Thread).Count() > 1);
 
-        await Task.WhenAll(reads);
-        Assert.Equal(["response", "first", "second"], order);
+        Assert.Equal(["send", "response", "first", "second"], order.Select(work => work.Name));
+
+        void Send()
+        {
+            order.Enqueue(("send", Environment.CurrentManagedThreadId));
+            Array.ForEach([ofSecond, ofFirst, ofOpen], peer => peer.Send(new byte[1]));
+        }
 
         async Task ReadAsync(Stream stream, string name)
         {
             await stream.ReadExactlyAsync(new byte[1], Ct).ConfigureAwait(false);
-            order.Enqueue(name);
+            order.Enqueue((name, Environment.CurrentManagedThreadId));
         }
     }
 
