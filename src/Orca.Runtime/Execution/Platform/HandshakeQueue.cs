@@ -7,7 +7,7 @@ namespace Orca.Execution.Platform;
 /// A handshake costs as much as a hundred requests, and each request that finds no free connection begins another one. In the order
 /// of their events, all handshakes would advance together and end late, while the requests that piled up began ever more.
 /// </remarks>
-internal sealed class HandshakeQueue(TimeProvider time)
+internal sealed class HandshakeQueue
 {
     // About a second of work. Servers close a connection whose handshake takes ten, which would look like their failure.
     private const int Capacity = 256;
@@ -22,11 +22,11 @@ internal sealed class HandshakeQueue(TimeProvider time)
     public bool IsFull => _steps.Count >= Capacity;
 
     /// <summary>Adds a step of the connection that was opened at a timestamp.</summary>
-    public void Add(IThreadPoolWorkItem step, long opened)
+    public void Add(long now, IThreadPoolWorkItem step, long opened)
     {
         if (IsEmpty)
         {
-            BeginWaiting(time.GetTimestamp());
+            BeginWaiting(now);
         }
 
         _steps.Enqueue(step, opened);

@@ -44,7 +44,7 @@ internal sealed class Reactor
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _stages = new();
     private readonly Queue<IThreadPoolWorkItem> _arrived = new();
     private readonly Queue<IThreadPoolWorkItem> _ready = new();
-    private readonly HandshakeQueue _handshakes = new(TimeProvider.System);
+    private readonly HandshakeQueue _handshakes = new();
     private readonly SemaphoreSlim _call = new(0);
     private readonly Lock _lock = new();
     private readonly ReactorWatch _watch;
@@ -155,7 +155,7 @@ internal sealed class Reactor
         }
         else
         {
-            _handshakes.Add(operation, handshakeSince);
+            _handshakes.Add(TimeProvider.System.GetTimestamp(), operation, handshakeSince);
         }
     }
 
@@ -318,7 +318,7 @@ internal sealed class Reactor
             // The drone's own delay includes the wait of a new connection.
             if (work is SchedulingProbe && !_handshakes.IsEmpty)
             {
-                _handshakes.Add(work, now);
+                _handshakes.Add(now, work, opened: now);
             }
             else
             {

@@ -6,9 +6,7 @@ namespace Orca.Tests.Execution.Platform;
 public sealed class HandshakeQueueTests
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly HandshakeQueue _queue;
-
-    public HandshakeQueueTests() => _queue = new(_time);
+    private readonly HandshakeQueue _queue = new();
 
     [Theory]
     [InlineData(0, 1)]
@@ -57,7 +55,7 @@ public sealed class HandshakeQueueTests
     {
         for (var opened = 1; opened <= steps; opened++)
         {
-            _queue.Add(new Step(_time), opened);
+            _queue.Add(_time.GetTimestamp(), new Step(_time), opened);
         }
     }
 
