@@ -115,6 +115,20 @@ public sealed class ProcessorLimitTests
         Assert.StartsWith(advice, sentence.Advice, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Finish_SpareTookOverOnTheSameBusyMachine_DoesNotAddItToTheDroneThatItReplaced()
+    {
+        var run = new FakeRun(FakeRun.Plan(FakeRun.Open("pay", 900, 10)), drones: 3, host: "box");
+        run.Ledger.FollowRoster([new(run.Started.Drones[2], IsLost: false) { Replaces = "d2" }]);
+        foreach (var drone in run.Drones)
+        {
+            drone.Iterate(2_000).MachineShare = 0.97;
+            drone[0].Missed = 1_000;
+        }
+
+        Assert.EndsWith("52% of that by Orca.", run.Finish(10).Sentence.Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("pay p99 < 50ms", 100, 0.099, Verdict.Invalid)]
     [InlineData("pay rate > 200/s", 100, 0.099, Verdict.Invalid)]

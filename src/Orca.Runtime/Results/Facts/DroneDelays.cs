@@ -39,12 +39,16 @@ internal sealed class DroneDelays
     private const int FillingHandshakes = 50;
 
     private readonly RunStarted _run;
+    private readonly IReadOnlyList<DroneWork> _drones;
     private readonly IReadOnlyList<LedgerMember> _members;
     private readonly Lazy<Histogram> _schedulingDelay;
 
-    public DroneDelays(RunStarted run, IEnumerable<LedgerMember> members, bool lostDrone)
+    public DroneDelays(RunStarted run, IReadOnlyList<DroneWork> drones, bool lostDrone)
     {
-        (_run, _members, LostDrone) = (run, [.. members.Where(member => member.Newest is not null)], lostDrone);
+        _run = run;
+        _drones = drones;
+        _members = [.. drones.Select(drone => drone.Member)];
+        LostDrone = lostDrone;
         _schedulingDelay = new(() => Merge(member => member.SchedulingDelay));
     }
 
@@ -157,7 +161,7 @@ internal sealed class DroneDelays
                 new("add-drones", ExplainHandshakes(work) + AdviseDrones(work)));
         }
 
-        var machine = MachineUse.FindBusiest(_run, _members, member => MachineShares.Of(member.Newest!.Health));
+        var machine = MachineUse.FindBusiest(_run, _drones, member => MachineShares.Of(member.Newest!.Health));
         if (machine is { InUse: >= BusyMachine })
         {
             return BlameMachine(work, machine, "was busy");
@@ -178,7 +182,7 @@ internal sealed class DroneDelays
         }
 
         // The mean of the run hides a spike, or a load that follows a quiet scenario.
-        var duringDelays = MachineUse.FindBusiest(_run, _members, member => member.MachineDuringDelays);
+        var duringDelays = MachineUse.FindBusiest(_run, _drones, member => member.MachineDuringDelays);
         if (duringDelays is { InUse: >= BusyMachine } && !StartedAtOnce(work))
         {
             return BlameMachine(work, duringDelays, "was busy while the drones were behind");

@@ -9,13 +9,13 @@ namespace Orca.Results.Facts;
 internal sealed record MachineUse(string Name, double InUse, double ByOrca)
 {
     /// <summary>Returns the busiest machine in the time that is chosen for each drone, or null if no system tells.</summary>
-    public static MachineUse? FindBusiest(RunStarted run, IEnumerable<LedgerMember> members, Func<LedgerMember, MachineShares?> during)
+    public static MachineUse? FindBusiest(RunStarted run, IEnumerable<DroneWork> all, Func<LedgerMember, MachineShares?> during)
     {
-        var drones = (from member in members
-                      let shares = during(member)
+        var drones = (from drone in all
+                      let shares = during(drone.Member)
                       where shares.HasValue
-                      let host = run.Drones.FirstOrDefault(drone => drone.Id == member.Key.Drone)?.Host
-                      select (IsSpare: member.Standing?.Replaces is not null, Host: host, Shares: shares.GetValueOrDefault())).ToList();
+                      let isSpare = drone.Member.Standing?.Replaces is not null
+                      select (IsSpare: isSpare, drone.Host, Shares: shares.GetValueOrDefault())).ToList();
         if (drones.Count == 0)
         {
             return null;

@@ -101,7 +101,7 @@ internal sealed class RunOutcome(
     public List<FailedWork> Failed => field ??= [.. Plan.Scenarios.Select((_, scenario) => new FailedWork(this, Thresholds, scenario))];
 
     public JudgedWork Judged => _judged ??= new(
-        Plan, planned, totals, ending.RunTime, new(started, members, LacksDrones))
+        Plan, planned, totals, ending.RunTime, new(started, Drones, LacksDrones))
     {
         IsDone = ending.IsDone,
         IsProvisional = ending.IsProvisional,
