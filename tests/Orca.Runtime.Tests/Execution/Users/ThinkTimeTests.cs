@@ -84,6 +84,33 @@ public sealed class ThinkTimeTests
     }
 
     [Fact]
+    public async Task Iteration_CatchesTheTimeoutOfAStepAndReturnsEarly_IsFollowedAtOnce()
+    {
+        var test = new FakeLoadTest
+        {
+            Run = async (user, _) =>
+            {
+                try
+                {
+                    await user.StepAsync("ask", _ => user.Iteration == 1 ? throw new TimeoutException() : ValueTask.CompletedTask);
+                }
+                catch (TimeoutException)
+                {
+                    return;
+                }
+
+                await user.ThinkAsync(TimeSpan.FromSeconds(1));
+            },
+        };
+        await using var engine = await new DrivenEngine(test, new UsersStage(1, 1, TimeSpan.FromSeconds(2.5))).StartedAsync();
+
+        engine.Advance(5);
+
+        // They begin at 0, 1, 1, and 2 s.
+        Assert.Equal(4, engine.Measured.Started);
+    }
+
+    [Fact]
     public async Task Iteration_LeavesAThinkRunning_EndsBefore()
     {
         var test = new FakeLoadTest
