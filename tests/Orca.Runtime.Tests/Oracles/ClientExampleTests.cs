@@ -89,6 +89,18 @@ public sealed class ClientExampleTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    public void Download_OutlivesItsIteration_LeavesTheThinkTimeOfTheNext(ClientKind kind)
+    {
+        Script script = new("shop", [Load.Users(1).For(seconds: 10)], [new Think(2, 2), Stock, new Get("/export", Handling.Forget)]);
+        TargetKind target = new() { Latency = 0.1, BodyTime = 0.5, IsChunked = true };
+
+        var work = Run(new([script], target) { Client = kind }).Scenarios[0].Measured;
+
+        Assert.Equal(600, work.Active!.Max, 1.0);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public void Requests_NobodyAwaitsThemAndTheTargetNeverAnswers_AreTimeoutsThatFailAfterwards(ClientKind kind)
     {
         var run = Shop(kind, new() { FrozenFrom = 0 }, Step(new Get("/stock", Handling.Forget)), new Think(0.1, 0.1));

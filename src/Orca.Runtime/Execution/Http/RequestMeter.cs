@@ -42,6 +42,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     private bool _isJudged;
     private bool _holdsStep;
     private volatile bool _isReading;
+    private bool _isReadAwaited;
 
     // HTTP times begin when the request is sent, also in open load. Only an iteration's response time begins when the arrival was due.
     private long _began;
@@ -275,7 +276,10 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     public void BeginRead()
     {
         _hasWaitedForBody = _isReading = true;
-        if (!IsOpenEnded && IsAwaited)
+
+        // What an earlier iteration has left behind doesn't keep this one from thinking.
+        _isReadAwaited = !IsOpenEnded && IsAwaited && !IsLate;
+        if (_isReadAwaited)
         {
             _turn = user.Activity.BeginRequest(_owner.Step);
         }
@@ -285,7 +289,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     {
         _isReading = false;
         _lastWaitEnded = _lastWaitEnded is null ? null : _clock.Now;
-        if (!IsOpenEnded && IsAwaited)
+        if (_isReadAwaited)
         {
             user.Activity.EndRequest(_owner.Step, _turn);
         }
