@@ -43,6 +43,9 @@ public sealed class OracleTests
     [InlineData(22226)] // A request that nobody awaits outlasts a pause and the grace period.
     [InlineData(23083)] // Only iterations that began in the warm-up pass.
     [InlineData(23612)] // Another client's timeout ends a forgotten request as its user stops.
+    [InlineData(5372264)] // A body that nobody awaits breaks off while the next iteration thinks.
+    [InlineData(5373131)] // An overloaded target sends headers late, and no body ends.
+    [InlineData(5373253)] // The grace period ends between the headers and the body of each request.
     [InlineData(7017944)] // Arrivals are interrupted in their logins on a narrow link.
     [InlineData(7220151)] // A call throws what a caught request has thrown, also where Task.WhenAll drops that.
     [InlineData(8963028)] // An iteration thinks after a timeout that it survives, and the next one throws.

@@ -135,7 +135,9 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     /// </summary>
     public IEnumerable<(Visit Visit, double Since)> SurelyStuck()
     {
-        var waits = Deeds.Where(deed => deed.Act is Get or Call && deed.Thrown is null).Select(deed => deed.Time).DefaultIfEmpty().Max();
+        // Headers are progress too, even if the body then breaks off or is canceled.
+        var waits = Deeds.Where(deed => deed.Act is Get or Call)
+            .Max(deed => deed.Thrown is null ? deed.Time : deed.Line?.Answered - deed.Began) ?? 0;
         var longest = waits * script.AllActs.Sum(
             act => act is Repeat repeat ? repeat.Times * act.WithParts.Count() : act is Get or Call ? 1 : 0);
         return Iterations.Where(visit => visit.IsCut || visit.HasTimedOut)
