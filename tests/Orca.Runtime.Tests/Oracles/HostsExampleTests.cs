@@ -269,6 +269,17 @@ public sealed class HostsExampleTests
         Assert.DoesNotContain(report.Reasons.Concat(report.Remarks), finding => finding.Code == "drone-slow");
     }
 
+    [Fact]
+    public void Reasons_TearDownThrowsOnADroneThatNeverConnected_NameBoth()
+    {
+        var run = Shop(Near, Near, new(0.001, Trouble.Refused)).With(script => script with { TearDown = Hook.Throws });
+
+        var report = Run(run);
+
+        Assert.Equal(Verdict.Invalid, report.Verdict);
+        Assert.Equal(["drone-unreachable", "teardown-failed"], report.Reasons.Select(reason => reason.Code));
+    }
+
     private static Case Shop(params Link[] links) =>
         new([new("shop", [Load.Rate(4 * links.Length).For(seconds: 10)], [new Get("/home", Handling.Ensure)])], new())
         {
