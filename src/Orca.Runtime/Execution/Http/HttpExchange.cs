@@ -46,6 +46,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
     private CancellationToken _ct;
     private int _redirects;
     private bool _isDirect;
+    private bool _waitsForBody;
     private bool _hasResent;
 
     public RequestMeter Meter => _meter;
@@ -251,6 +252,7 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
             return;
         }
 
+        _waitsForBody = _loading is { IsCompleted: false };
         ContinueAfter(_loading ?? Task.CompletedTask, _onBody ??= OnBody);
     }
 
@@ -295,6 +297,11 @@ internal sealed class HttpExchange(SimulatedUser user, UserHttp http) : IThreadP
 #pragma warning disable RS0030 // It has completed.
             _loading?.GetAwaiter().GetResult();
 #pragma warning restore RS0030
+            if (_waitsForBody)
+            {
+                _meter.Loaded();
+            }
+
             isRedirected = RecordOrFollow(_request!, _response!);
         }
         catch (Exception e)

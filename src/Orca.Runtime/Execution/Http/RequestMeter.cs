@@ -307,6 +307,15 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         return now;
     }
 
+    /// <summary>Called when a body that Orca reads at once has arrived later than its headers.</summary>
+    public void Loaded()
+    {
+        if (IsProgress)
+        {
+            user.Activity.Received(_owner.Step.HasEnded ? null : Step, _clock.Now);
+        }
+    }
+
     /// <summary>Records a request without a complete response. An error status says more than what became of its body.</summary>
     private void Broke(Exception failure, bool hasMetClose = false)
     {
