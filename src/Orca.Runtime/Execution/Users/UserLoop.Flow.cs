@@ -44,9 +44,11 @@ internal abstract partial class UserLoop
         {
             FlowCall.Value = OwnExtras.Call = new();
         }
-        else if (_extras is { Call: not null } extras)
+        else
         {
-            FlowCall.Value = extras.Call = null;
+            // The caller's flow can be that of an earlier call, also of another user.
+            FlowCall.Value = null;
+            _extras?.Call = null;
         }
 
         return scope;
