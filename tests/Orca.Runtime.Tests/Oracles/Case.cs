@@ -22,7 +22,10 @@ internal sealed record Case(ImmutableArray<Script> Scripts, TargetKind Target)
 
     public string Address => IsOnLoopback ? "http://127.0.0.1:5000/" : "http://shop.test/";
 
-    public string OwnAddress => IsOnLoopback ? "http://localhost:5000/" : Address;
+    // WebSockets stay on Orca's handler. Beside them, a second name would be a second host that can't be reached.
+    public string OwnAddress => IsOnLoopback && !Scripts.Any(script => script.AllActs.Any(act => act is Get { Upgrades: true }))
+        ? "http://localhost:5000/"
+        : Address;
 
     /// <summary>Gets the network of each drone. Empty if they are all alike.</summary>
     public ImmutableArray<Link> Links { get; init; } = [];

@@ -280,8 +280,8 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
         var isDroneRefused = _case.Drones > 1 && _reference.Visits.GroupBy(visit => visit.Drone).Any(drone =>
             drone.SelectMany(visit => visit.Deeds).Where(deed => deed.Act is Get).ToList() is [_, ..] requests
             && requests.TrueForAll(request => request.Line?.Status == 0));
-        Expect(isTooMany || isDroneRefused || !hasWorked || !isComplete || !report.Thresholds.All(result => result.Passed)
-            || report.Verdict == Verdict.Passed,
+        Expect(isTooMany || isDroneRefused || _reference.GotNoResponse || !hasWorked || !isComplete
+            || !report.Thresholds.All(result => result.Passed) || report.Verdict == Verdict.Passed,
             5, "A run fails, though its thresholds hold and cover its failures", Sentence);
     }
 

@@ -50,6 +50,14 @@ public sealed class OracleTests
     [InlineData(7220151)] // A call throws what a caught request has thrown, also where Task.WhenAll drops that.
     [InlineData(8963028)] // An iteration thinks after a timeout that it survives, and the next one throws.
     [InlineData(13807180)] // An overloaded target closes every other connection, which ends that request too.
+    [InlineData(16016527)] // A dead target refuses a WebSocket and another client.
+    [InlineData(16017583)] // The test expects timeouts, and the target freezes for good.
+    [InlineData(16018256)] // An overloaded target closes each connection when its turn has come.
+    [InlineData(30000948)] // Short bodies arrive long after their headers, and nobody awaits half of them.
+    [InlineData(30001169)] // The run ends just before a forgotten request would time out.
+    [InlineData(30001505)] // A teardown hangs on a drone that never connected.
+    [InlineData(30002086)] // The test expects that no body ends, and none does.
+    [InlineData(30002497)] // One scenario shares a client before the other one does.
     [InlineData(7977963)] // A dead target comes back.
     [InlineData(7978837)] // One drone has no ports, and another is cut off.
     [InlineData(7979128)] // One drone's requests fail quickly.

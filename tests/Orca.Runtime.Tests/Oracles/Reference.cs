@@ -39,6 +39,9 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     public bool AllEnded => !Visits.Exists(visit => visit.IsCut) && !Deeds.Exists(
         deed => deed.HasTimedOut || (deed is { Act: Get { Handling: Handling.Forget }, Status: 0 } && deed.Time >= run.Grace));
 
+    /// <summary>Gets whether it sent requests, and none got a complete response. That is invalid, whatever the test expects.</summary>
+    public bool GotNoResponse => Deeds.Exists(deed => deed.Act is Get) && Deeds.TrueForAll(deed => deed.Status == 0);
+
     /// <summary>Gets the number of users, if it is the same throughout.</summary>
     public int? SteadyUsers => run.Changes.IsEmpty && script.Load is [UsersStage stage] && stage.From == stage.To ? stage.To : null;
 
@@ -135,9 +138,9 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     /// </summary>
     public IEnumerable<(Visit Visit, double Since)> SurelyStuck()
     {
-        // Headers are progress too, even if the body then breaks off or is canceled.
+        // A closed connection ends a wait too. So do headers, even if the body is then given up.
         var waits = Deeds.Where(deed => deed.Act is Get or Call)
-            .Max(deed => deed.Thrown is null ? deed.Time : deed.Line?.Answered - deed.Began) ?? 0;
+            .Max(deed => deed.IsCut || deed.HasTimedOut ? deed.Line?.Answered - deed.Began : deed.Time) ?? 0;
         var longest = waits * script.AllActs.Sum(
             act => act is Repeat repeat ? repeat.Times * act.WithParts.Count() : act is Get or Call ? 1 : 0);
         return Iterations.Where(visit => visit.IsCut || visit.HasTimedOut)

@@ -13,9 +13,11 @@ internal static partial class Relations
     public static IEnumerable<Violation> OtherClients(OracleRun done, RunReport report)
     {
         // Orca doesn't know the timeout of another client. If that ends a forgotten request as its user stops, it looks like the stop.
+        // And in the last tenth of a timeout that it knows, it takes the stop for that timeout.
         var run = done.Case;
         var timesOutAtStop = run.Scripts.Select(script => new Reference(run, script, done.Visits)).Any(
-            reference => reference.Deeds.Exists(deed => deed.Act is Get { Handling: Handling.Forget } && reference.TimesOutAtStop(deed)));
+            reference => reference.Deeds.Exists(deed => deed.Act is Get { Handling: Handling.Forget }
+                && (reference.TimesOutAtStop(deed) || (deed.IsCut && deed.Time >= 0.9 * run.Timeout))));
         var reports = ScriptedClient.Kinds.Where(kind => kind != ClientKind.Own || !timesOutAtStop)
             .Select(kind => (Kind: kind, Report: kind == run.Client ? report : new OracleRun(run with { Client = kind }).Run())).ToList();
         return reports.Skip(1).Select(other => Compare(reports[0].Report, other.Report, other.Kind)).OfType<Violation>();

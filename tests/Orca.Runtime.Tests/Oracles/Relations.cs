@@ -132,7 +132,7 @@ internal static partial class Relations
         const double Longer = 60;
         if (run.Scripts is not [{ Load: [UsersStage stage] } script] || stage.From != stage.To || !run.Changes.IsEmpty || run.Grace < 5
             || run.Target is not { FrozenFrom: < 1e6, FrozenTo: >= 1e6, Latency: < 0.2 }
-            || script.AllActs.Any(act => act is Think or Fail))
+            || script.AllActs.Any(act => act is Think or Fail or Allow))
         {
             return null;
         }
