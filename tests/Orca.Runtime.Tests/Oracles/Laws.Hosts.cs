@@ -77,12 +77,12 @@ internal sealed partial class Laws
     {
         var failed = TroubledTrips.Count(trip => trip.Status != 200);
 
-        // If a drone's only user can't log in, its account is as likely a cause, however often it tries.
-        var isOneAccount = script.LogsIn && script.Load[0] is UsersStage stage && stage.To == _case.Drones;
+        // If a drone's only user can't log in, its account is as likely a cause, however often it tries. So are two accounts of four.
+        var mayBeAccounts = script.LogsIn && script.Load[0] is UsersStage stage && stage.To <= Math.Max(_case.Drones, 4);
         var code = Trouble switch
         {
             Trouble.Refused or Trouble.Firewall => "drone-unreachable",
-            Trouble.FailingReplica when failed >= 10 && !isOneAccount => "drone-failures",
+            Trouble.FailingReplica when failed >= 10 && !mayBeAccounts => "drone-failures",
             Trouble.HangingReplica when failed >= 10 => "drone-slow",
             _ => null,
         };

@@ -48,7 +48,17 @@ public sealed class OracleTests
     [InlineData(5373253)] // The grace period ends between the headers and the body of each request.
     [InlineData(7017944)] // Arrivals are interrupted in their logins on a narrow link.
     [InlineData(7220151)] // A call throws what a caught request has thrown, also where Task.WhenAll drops that.
+    [InlineData(7977963)] // A dead target comes back.
+    [InlineData(7978837)] // One drone has no ports, and another is cut off.
+    [InlineData(7979128)] // One drone's requests fail quickly.
+    [InlineData(8162373)] // A branch fails, and the other one is canceled.
+    [InlineData(8167046)] // A threshold ends the run before a drone runs out of files.
     [InlineData(8963028)] // An iteration thinks after a timeout that it survives, and the next one throws.
+    [InlineData(9001100)] // One drone is behind a firewall, and every seventh request fails, mostly on another.
+    [InlineData(9003904)] // A backlog begins in the warm-up, a second before a pause.
+    [InlineData(9005198)] // A threshold ends the run before the drones give up.
+    [InlineData(9015364)] // Two branches throw for a 404 at once.
+    [InlineData(9614547)] // A change of the load gives users to drones without unique rows.
     [InlineData(13807180)] // An overloaded target closes every other connection, which ends that request too.
     [InlineData(16016527)] // A dead target refuses a WebSocket and another client.
     [InlineData(16017583)] // The test expects timeouts, and the target freezes for good.
@@ -58,16 +68,7 @@ public sealed class OracleTests
     [InlineData(30001505)] // A teardown hangs on a drone that never connected.
     [InlineData(30002086)] // The test expects that no body ends, and none does.
     [InlineData(30002497)] // One scenario shares a client before the other one does.
-    [InlineData(7977963)] // A dead target comes back.
-    [InlineData(7978837)] // One drone has no ports, and another is cut off.
-    [InlineData(7979128)] // One drone's requests fail quickly.
-    [InlineData(8162373)] // A branch fails, and the other one is canceled.
-    [InlineData(8167046)] // A threshold ends the run before a drone runs out of files.
-    [InlineData(9001100)] // One drone is behind a firewall, and every seventh request fails, mostly on another.
-    [InlineData(9003904)] // A backlog begins in the warm-up, a second before a pause.
-    [InlineData(9005198)] // A threshold ends the run before the drones give up.
-    [InlineData(9015364)] // Two branches throw for a 404 at once.
-    [InlineData(9614547)] // A change of the load gives users to drones without unique rows.
+    [InlineData(30004285)] // Two of four users can't log in, both on one drone.
     [Trait("Duration", "Slow")]
     public void Seed_OfARareCase_BreaksNoLaw(int seed) =>
         Assert.Empty(Check(DrawWithoutClient(seed), seed).Concat(Check(Draw(seed), seed)));
