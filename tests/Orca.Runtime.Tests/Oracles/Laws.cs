@@ -275,12 +275,7 @@ internal sealed partial class Laws(OracleRun run, RunReport report, JsonNode wor
 
         var hasWorked = _reference.Finished.Exists(_reference.HasWorked);
         var isComplete = IsAlone && RanToItsEnd && _reference.AllEnded && script.Load[0] is not IterationsStage && !Fails(script.TearDown);
-
-        // A target that refuses every n-th connection can refuse all of one drone's, just as a firewall would.
-        var isDroneRefused = _case.Drones > 1 && _reference.Visits.GroupBy(visit => visit.Drone).Any(drone =>
-            drone.SelectMany(visit => visit.Deeds).Where(deed => deed.Act is Get).ToList() is [_, ..] requests
-            && requests.TrueForAll(request => request.Line?.Status == 0));
-        Expect(isTooMany || isDroneRefused || _reference.GotNoResponse || !hasWorked || !isComplete
+        Expect(isTooMany || _reference.IsDroneRefused || _reference.GotNoResponse || !hasWorked || !isComplete
             || !report.Thresholds.All(result => result.Passed) || report.Verdict == Verdict.Passed,
             5, "A run fails, though its thresholds hold and cover its failures", Sentence);
     }

@@ -42,6 +42,11 @@ internal sealed class Reference(Case run, Script script, IEnumerable<Visit> all)
     /// <summary>Gets whether it sent requests, and none got a complete response. That is invalid, whatever the test expects.</summary>
     public bool GotNoResponse => Deeds.Exists(deed => deed.Act is Get) && Deeds.TrueForAll(deed => deed.Status == 0);
 
+    /// <summary>Gets whether a target that refuses every n-th connection has refused all of one drone's, as a firewall would.</summary>
+    public bool IsDroneRefused => run.Drones > 1 && Visits.GroupBy(visit => visit.Drone).Any(drone =>
+        drone.SelectMany(visit => visit.Deeds).Where(deed => deed.Act is Get).ToList() is [_, ..] requests
+        && requests.TrueForAll(request => request.Line?.Status == 0));
+
     /// <summary>Gets the number of users, if it is the same throughout.</summary>
     public int? SteadyUsers => run.Changes.IsEmpty && script.Load is [UsersStage stage] && stage.From == stage.To ? stage.To : null;
 
