@@ -39,5 +39,8 @@ internal static partial class PlainText
     private static partial Regex CommandStart();
 
     private static string Replace(string text, Func<char, bool> isReplaced) =>
-        text.Any(isReplaced) ? string.Concat(text.Select(c => isReplaced(c) ? ' ' : c)) : text;
+        HasControl(text) ? string.Concat(text.Select(c => isReplaced(c) ? ' ' : c)) : text;
+
+    private static bool HasControl(ReadOnlySpan<char> text) =>
+        text.ContainsAnyInRange('\0', '\x1F') || text.ContainsAnyInRange('\x7F', '\x9F');
 }

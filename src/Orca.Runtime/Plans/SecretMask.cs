@@ -19,17 +19,27 @@ internal sealed partial class SecretMask
     // A secret has six forms in Base64, so a long one keeps only their starts.
     private const int LongestInBase64 = 256;
 
+    private readonly Lock _adding = new();
     private readonly string[] _thresholds;
     private Form[] _forms;
     private SharedSecret[] _labeled = [];
 
     /// <param name="secrets">The values to hide.</param>
     /// <param name="thresholds">The plan's thresholds. Names in them stay as they are, or the thresholds wouldn't find them.</param>
-    public SecretMask(IEnumerable<string> secrets, params string[] thresholds) =>
-        (_forms, _thresholds) = ([.. secrets.Select(secret => secret.Trim()).Where(secret => secret.Length >= MinLength).SelectMany(FormsOf).Distinct()], thresholds);
+    public SecretMask(IEnumerable<string> secrets, params string[] thresholds)
+    {
+        var values = secrets.Select(secret => secret.Trim()).Where(secret => secret.Length >= MinLength).Distinct();
+        _forms = [.. values.SelectMany(FormsOf).Distinct()];
+        _thresholds = thresholds;
+    }
 
     /// <summary>Gets a mask that knows no values.</summary>
     public static SecretMask None { get; } = new([]);
+
+    // With these, each shared value is hashed once, however many follow it.
+    private HashSet<Form> KnownForms => field ??= [.. _forms];
+
+    private HashSet<SharedSecret> KnownLabeled => field ??= [.. _labeled];
 
     /// <summary>Creates the mask for the secrets that a run names, and the credentials that it contains.</summary>
     public static SecretMask For(RunSpec run, Func<string, string?> findSecret)
@@ -52,7 +62,7 @@ internal sealed partial class SecretMask
             secrets.Concat(secrets.Concat(named).Concat(embedded).SelectMany(PartsOf).Where(IsDistinctive)),
             [.. plan.Thresholds.Select(threshold => threshold.Text)])
         {
-            _labeled = [.. shared.Where(HasLabel)],
+            _labeled = [.. shared.Where(HasLabel).Distinct()],
         };
     }
 
@@ -72,8 +82,11 @@ internal sealed partial class SecretMask
         if (this != None && secrets.Count > 0)
         {
             var added = new SecretMask(secrets.Concat(secrets.SelectMany(PartsOf).Where(IsDistinctive)));
-            Volatile.Write(ref _labeled, [.. _labeled.Union(shared.Where(HasLabel))]);
-            Volatile.Write(ref _forms, [.. _forms.Union(added._forms)]);
+            lock (_adding)
+            {
+                Volatile.Write(ref _labeled, [.. _labeled, .. shared.Where(HasLabel).Where(KnownLabeled.Add)]);
+                Volatile.Write(ref _forms, [.. _forms, .. added._forms.Where(KnownForms.Add)]);
+            }
         }
     }
 

@@ -61,6 +61,17 @@ public sealed class SharedValuesTests
     }
 
     [Fact]
+    public void AddShared_InParallelAndTwice_HidesAndNamesEachTextOnce()
+    {
+        var values = Enumerable.Range(100, 100).Select(number => SharedValue.Of($"shop{number}", $"tea-{number}")).ToList();
+        var mask = SecretMask.For(With(Run, "shop100", "tea-100"), _ => null);
+
+        Parallel.ForEach([.. values, .. values.Take(10)], value => mask.AddShared(value));
+
+        Assert.All(values, value => Assert.Equal($"GET /*** ({value.Name})", mask.HideInName($"GET /{value.Text}")));
+    }
+
+    [Fact]
     public void HideInName_OneSharedTextBesidesCredentials_AddsNoName()
     {
         var run = With(With(Run, "tenant", "acme"), "token", Token);
