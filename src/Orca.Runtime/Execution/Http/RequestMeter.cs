@@ -101,8 +101,6 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
     // The user doesn't wait for what carries a stream, or runs in the background.
     private bool IsAwaited => !_isCarrier && _owner.Work is not null;
 
-    private bool IsProgress => !_isCarrier && (IsAwaited || !IsOfOtherHost);
-
     private TimeSpan TimeLimit => IsWatched ? Timeout.InfiniteTimeSpan : http.Client.Timeout;
 
     private TimeSpan SentAt => _clock.At(_began + UnsentUnits) is var at && at > TimeSpan.Zero ? at : TimeSpan.Zero;
@@ -206,11 +204,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         var mayBeMissing = _request is UserRequest { IsAsset: true, MayBeRejected: true } asset
             && !user.Load.Run.Assets.Refuses(asset.RequestUri!, status);
         HasErrorStatus = status >= (mayBeMissing ? 500 : 400) && !_expected.Contains(status);
-        if (IsProgress)
-        {
-            user.Activity.Received(Step, now);
-        }
-
+        NoteProgress(Step, now);
         if (!_isCarrier && !IsOfOtherHost)
         {
             Messages?.Answered(response);
@@ -295,24 +289,22 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         }
     }
 
-    /// <summary>Called when bytes of a long body have arrived. Returns the timestamp.</summary>
+    /// <summary>Called when bytes of a long body have arrived for the step that reads it. Returns the timestamp.</summary>
     public long Received()
     {
         var now = _lastRead = _clock.Now;
-        if (IsProgress)
-        {
-            user.Activity.Received(user.CurrentStep, now);
-        }
-
+        NoteProgress(user.CurrentStep, now);
         return now;
     }
 
     /// <summary>Called when a body that Orca reads at once has arrived later than its headers.</summary>
-    public void Loaded()
+    public void Loaded() => NoteProgress(_owner.Step.HasEnded ? null : Step, _clock.Now);
+
+    private void NoteProgress(UserStep? waiting, long now)
     {
-        if (IsProgress)
+        if (!_isCarrier && (IsAwaited || !IsOfOtherHost))
         {
-            user.Activity.Received(_owner.Step.HasEnded ? null : Step, _clock.Now);
+            user.Activity.Received(waiting, now);
         }
     }
 
