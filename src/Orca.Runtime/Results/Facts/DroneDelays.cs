@@ -40,20 +40,20 @@ internal sealed class DroneDelays
 
     private readonly RunStarted _run;
     private readonly IReadOnlyList<DroneWork> _drones;
-    private readonly IReadOnlyList<LedgerMember> _members;
     private readonly Lazy<Histogram> _schedulingDelay;
 
     public DroneDelays(RunStarted run, IReadOnlyList<DroneWork> drones, bool lostDrone)
     {
         _run = run;
         _drones = drones;
-        _members = [.. drones.Select(drone => drone.Member)];
         LostDrone = lostDrone;
         _schedulingDelay = new(() => Merge(member => member.SchedulingDelay));
     }
 
     /// <summary>Whether a drone was lost, or its final measurements didn't arrive.</summary>
     public bool LostDrone { get; }
+
+    private IEnumerable<LedgerMember> Members => _drones.Select(drone => drone.Member);
 
     /// <summary>Counts the errors that a lost drone may have caused: the others take over its load, but not its unique rows.</summary>
     public long CountWithoutRows(Dictionary<string, ErrorCount> errors) => LostDrone && errors.TryGetValue(NoRowLeft, out var error) ? error.Count : 0;
@@ -94,13 +94,13 @@ internal sealed class DroneDelays
     /// <param name="withEarlyWork">Whether the delays before the measured time count too.</param>
     public GeneratorDelay Measure(ScenarioMeasurement work, double time, double share = UsualShare, bool withEarlyWork = false)
     {
-        var usual = _members.Select(member => member.SchedulingDelay).Append(work.Lateness).Append(MergeWaits(work))
+        var usual = Members.Select(member => member.SchedulingDelay).Append(work.Lateness).Append(MergeWaits(work))
             .Max(delays => delays.ValueAt(100 * (1 - Math.Clamp(share, 0, MostShare(delays)))));
-        var early = _members.Where(_ => withEarlyWork).Select(FindEarlyDelay).DefaultIfEmpty().Max();
+        var early = Members.Where(_ => withEarlyWork).Select(FindEarlyDelay).DefaultIfEmpty().Max();
 
         // A plan that allows longer delays doesn't want a saturated drone to count either.
         var countsCpu = _run.Plan.Limits.Lateness <= ValidityLimits.Default.Lateness;
-        var cpu = _members.Select(member => member.Newest!.Health).Where(health => countsCpu && !health.SharesProcess)
+        var cpu = Members.Select(member => member.Newest!.Health).Where(health => countsCpu && !health.SharesProcess)
             .Select(health => Math.Min(1, health.ProcessorShare)).DefaultIfEmpty().Max();
         return new(cpu, TimeStatistics.Milliseconds(Math.Max(usual, early)), time);
 
@@ -109,7 +109,7 @@ internal sealed class DroneDelays
     }
 
     /// <summary>Returns whether a drone's CPUs were saturated, and its delay was a notable part of the iterations' time.</summary>
-    public bool SetThePace(ScenarioMeasurement work) => _members.Any(member => member.BusiestShare >= BusyMachine)
+    public bool SetThePace(ScenarioMeasurement work) => Members.Any(member => member.BusiestShare >= BusyMachine)
         && Measure(work, work.Active().Mean / 1e6) is var delay && delay.Own > _run.Plan.Limits.LatenessOfService * delay.Judged
         && (delay.IsSaturated || delay.IsLong(_run.Plan.Limits));
 
@@ -133,12 +133,12 @@ internal sealed class DroneDelays
     /// <summary>Explains why the drones didn't keep up with the work of all scenarios, and what to do about it.</summary>
     public (string What, Advice Advice) Diagnose(ScenarioMeasurement work)
     {
-        var suspended = _members.Where(member => member.Newest!.Health.Suspended > TimeSpan.Zero).ToList();
+        var suspended = Members.Where(member => member.Newest!.Health.Suspended > TimeSpan.Zero).ToList();
         var time = suspended.Select(member => member.Newest!.Health.Suspended).DefaultIfEmpty().Max();
 
         // On a busy machine, threads that wait for a processor seem blocked for moments.
-        var wasBlockedLonger = _members.Any(member => HadBlockedThreads(member) && member.Newest!.Health.Blocked > time);
-        if (suspended.Count == 0 || wasBlockedLonger || _members.Any(member => member.BusiestShare >= BusyMachine))
+        var wasBlockedLonger = Members.Any(member => HadBlockedThreads(member) && member.Newest!.Health.Blocked > time);
+        if (suspended.Count == 0 || wasBlockedLonger || Members.Any(member => member.BusiestShare >= BusyMachine))
         {
             return DiagnoseLoad(work);
         }
@@ -152,7 +152,7 @@ internal sealed class DroneDelays
 
     private (string What, Advice Advice) DiagnoseLoad(ScenarioMeasurement work)
     {
-        if (_members.MaxBy(member => member.BusiestShare) is { BusiestShare: >= BusyMachine, Newest.Health: var full } fullest)
+        if (Members.MaxBy(member => member.BusiestShare) is { BusiestShare: >= BusyMachine, Newest.Health: var full } fullest)
         {
             var processors = full.Allowed == 1 ? "one CPU" : $"{Figures.Number(full.Allowed)} CPUs";
             var who = _run.IsLocal ? "Orca" : $"Drone {fullest.Key.Drone}";
@@ -201,7 +201,7 @@ internal sealed class DroneDelays
 
     private Advice AdviseOnMoments(ScenarioMeasurement work)
     {
-        if (_run.Packages is not [{ Id: BuiltInPackage.Id }] && _members.Any(HadBlockedThreads))
+        if (_run.Packages is not [{ Id: BuiltInPackage.Id }] && Members.Any(HadBlockedThreads))
         {
             return new("avoid-blocking", "Check the test for code that blocks a thread, such as .Result or Thread.Sleep.");
         }
@@ -217,7 +217,7 @@ internal sealed class DroneDelays
     private string ExplainHandshakes(ScenarioMeasurement work)
     {
         const string Advice = "Keep connections open, or on Linux use a later OpenSSL. ";
-        var seconds = _members.Select(member => member.Newest!.Health.Processor.TotalSeconds).ToList();
+        var seconds = Members.Select(member => member.Newest!.Health.Processor.TotalSeconds).ToList();
         var handshakes = work.Connections?.Tls.Count ?? 0;
         if (handshakes > 0 && handshakes >= FillingHandshakes * (_run.IsLocal ? seconds.Max() : seconds.Sum()))
         {
@@ -234,7 +234,7 @@ internal sealed class DroneDelays
     // Local drones share one process. Closed load has no planned rate to calculate with.
     private string AdviseDrones(ScenarioMeasurement work)
     {
-        var shares = _members.Select(member => member.BusiestShare).ToList();
+        var shares = Members.Select(member => member.BusiestShare).ToList();
         var (drones, used) = _run.IsLocal ? (1, shares.Max()) : (shares.Count, shares.Sum());
         var needed = Math.Max(drones + 1, (long)Math.Ceiling(used * (work.Started + work.Missed + work.Dropped) / Math.Max(1, work.Started) / HealthyShare));
         return $"This plan needs {(work.Lateness.Count > 0 ? "about" : "at least")} {Figures.Count(needed)} drones of this size, each with separate CPUs. Or allow more CPUs, or lower the load.";
@@ -269,7 +269,7 @@ internal sealed class DroneDelays
     private Histogram Merge(Func<LedgerMember, Histogram> delays)
     {
         var all = new Histogram(_run.Plan.Precision);
-        foreach (var member in _members)
+        foreach (var member in Members)
         {
             all.Add(delays(member));
         }
