@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.Time.Testing;
 using Orca.Analysis.Capacity;
 using Orca.Analysis.Comparing;
 using Orca.Plans;
@@ -97,6 +98,38 @@ public sealed class ClientExampleTests
         var work = Run(new([script], target) { Client = kind }).Scenarios[0].Measured;
 
         Assert.Equal(600, work.Active!.Max, 1.0);
+    }
+
+    [Fact]
+    public async Task Download_IsBetweenReadsWhenItsIterationEnds_LeavesTheThinkTimeOfTheNext()
+    {
+        var clock = new FakeTimeProvider();
+        using var target = new SimulatedTarget(new() { Latency = 0.1, BodyTime = 0.5, IsChunked = true }, clock);
+        var test = new FakeLoadTest
+        {
+            SetUp = (context, _) =>
+            {
+                context.UseHttpTransport(target);
+                return default;
+            },
+            Run = async (user, ct) =>
+            {
+                await user.ThinkAsync(TimeSpan.FromSeconds(2));
+                _ = ReadLaterAsync(await user.Http.GetStreamAsync("/export", ct));
+            },
+        };
+        var load = Load.Users(1).For(seconds: 10);
+        await using var engine = await new DrivenEngine(test, new Setting { Clock = clock }, load).StartedAsync();
+
+        engine.Advance(12);
+
+        Assert.InRange(engine.Measured.Active().Max / 1e6, 90, 120);
+
+        async Task ReadLaterAsync(Stream body)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(0.1), clock);
+            await body.CopyToAsync(Stream.Null);
+        }
     }
 
     [Theory]

@@ -272,7 +272,7 @@ internal sealed partial class RequestMeter(SimulatedUser user, UserHttp http) : 
         _hasWaitedForBody = _isReading = true;
 
         // What an earlier iteration has left behind doesn't keep this one from thinking.
-        _isReadAwaited = !IsOpenEnded && IsAwaited && !IsLate;
+        _isReadAwaited = !IsOpenEnded && IsAwaited && !IsLate && !IsRecorded;
         if (_isReadAwaited)
         {
             _turn = user.Activity.BeginRequest(_owner.Step);
