@@ -280,6 +280,16 @@ public sealed class HostsExampleTests
         Assert.Equal(["drone-unreachable", "teardown-failed"], report.Reasons.Select(reason => reason.Code));
     }
 
+    [Fact]
+    public void Reasons_TearDownThrowsBesideADroneThatNeverConnected_NameTheirOwnDrones()
+    {
+        var run = Shop(new(0.001, Trouble.Refused), Near, Near).With(script => script with { TearDown = Hook.Throws });
+
+        var drones = Run(run).Reasons.ToDictionary(reason => reason.Code!, reason => reason.Drones);
+
+        Assert.NotEqual(Assert.Single(drones["drone-unreachable"]), Assert.Single(drones["teardown-failed"]));
+    }
+
     private static Case Shop(params Link[] links) =>
         new([new("shop", [Load.Rate(4 * links.Length).For(seconds: 10)], [new Get("/home", Handling.Ensure)])], new())
         {

@@ -61,6 +61,8 @@ internal sealed class Blame(RunOutcome run)
         {
             (_, DataGap.MissingSamples) => finding with { Advice = ThresholdAdvice.ForMissingSamples(violation.Planned!, run.Plan) },
             (GeneratorTrouble.OutOfResource, _) => finding with { Cause = InvalidCause.Generator, Limit = LimitOwner.Generator },
+            (GeneratorTrouble.CutOff, _) when violation.Rule == Rule.PartFailed =>
+                finding with { Cause = DroneRules.FindCutOff(run, violation).First().Cause },
             (GeneratorTrouble.CutOff, _) when DroneRules.FindCutOff(run, violation).First() is var trouble =>
                 finding with { Drones = DronesOf(violation), Cause = trouble.Cause, Advice = trouble.Advice },
             (GeneratorTrouble.ExpiredToken, _) => finding with { Advice = null },
