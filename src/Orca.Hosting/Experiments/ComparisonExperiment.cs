@@ -151,10 +151,14 @@ internal sealed record ComparisonExperiment(string Baseline, int Rounds, Toleran
             return new(exitCode, null, result.Problems);
         }
 
-        return result.Report is { Verdict: not Verdict.Aborted } report
-            && report.Reasons.FirstOrDefault(reason => reason.Code == PartRules.TearDownFailed) is { } unclean
-                ? new(exitCode, null, [new($"The comparison ends after a run of the {of}: {unclean.Text}")])
-                : null;
+        if (result.Report is not { Verdict: not Verdict.Aborted } report
+            || report.Reasons.FirstOrDefault(reason => reason.Code == PartRules.TearDownFailed) is not { } unclean)
+        {
+            return null;
+        }
+
+        exitCode = report.Verdict == Verdict.Invalid ? ExitCode.Invalid : exitCode;
+        return new(exitCode, null, [new($"The comparison ends after a run of the {of}: {unclean.Text}")]);
     }
 
     // Then 'orca compare' finds the same runs in the folders of both sides.

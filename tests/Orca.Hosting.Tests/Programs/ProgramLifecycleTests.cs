@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Orca.Hosting;
@@ -57,6 +58,16 @@ public sealed class ProgramLifecycleTests : IDisposable
 
         Assert.Equal(expected, result.ExitCode);
         Assert.Contains("off by 2", Assert.Single(result.Problems).What, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Duration", "Slow")]
+    public async Task Against_ATearDownFailsInAnInvalidRun_DoesNotBlameTheNewBuild()
+    {
+        var result = await Create().Scenario<StarvedLoadTest>("visit", Twice).Against("http://old.test/", rounds: 1).RunAsync(Ct);
+
+        Assert.Equal(ExitCode.Invalid, result.ExitCode);
+        Assert.Contains("a run of the new build", Assert.Single(result.Problems).What, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -158,6 +169,17 @@ public sealed class ProgramLifecycleTests : IDisposable
 
         private static ValueTask CallAsync(string part, LoadTestContext context, CancellationToken ct) =>
             new(ActAsync(part, context.Parameters["fault"], ct));
+    }
+
+    /// <summary>Has no sockets left in a run of the new build.</summary>
+    public sealed class StarvedLoadTest : ILoadTest
+    {
+        public ValueTask RunAsync(VirtualUser user, CancellationToken ct) => ConnectAsync(user.Context);
+
+        public ValueTask TearDownAsync(LoadTestContext context, CancellationToken ct) => ConnectAsync(context);
+
+        private static ValueTask ConnectAsync(LoadTestContext context) =>
+            context.Target!.Host == "old.test" ? default : throw new SocketException((int)SocketError.TooManyOpenSockets);
     }
 
     /// <summary>Stops the run in one part of its second scenario, and waits there.</summary>
