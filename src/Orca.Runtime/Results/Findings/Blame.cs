@@ -47,7 +47,11 @@ internal sealed class Blame(RunOutcome run)
 
     /// <summary>Returns whether a finding in doubt is left out, because that of its trouble counts the same failures.</summary>
     public static bool IsReplaced(RunFinding finding) => finding.Violation is
-        { Planned: null, Rule: not Rule.PartFailed, Trouble: GeneratorTrouble.OutOfResource or GeneratorTrouble.CutOff };
+    {
+        Planned: null,
+        Rule: not Rule.PartFailed,
+        Trouble: GeneratorTrouble.OutOfResource or GeneratorTrouble.CutOff,
+    };
 
     public RunFinding Assign(RunFinding finding)
     {
